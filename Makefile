@@ -174,6 +174,9 @@ generate.scripts: deps build ## record the output of the SQL scripts from Postgr
 	$(TEST) -count=1 ./test/sql/scripts -run 'TestRecord/$(ONLY)' -record
 	$(if $(ONLY),,CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/sql/oracle -run 'TestIsolation$$|TestCompatibility' -rewrite)
 
+generate.answers: deps build ## record the sample of PostgreSQL's results that the quick tests compare with
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/sql/answers -run TestRecordSample -record
+
 generate.tables: ALSO := postgresql-18
 generate.tables: deps ## regenerate the tables that come from PostgreSQL
 	$(GO) run ./test/sql/tables

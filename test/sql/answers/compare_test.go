@@ -1,5 +1,3 @@
-//go:build integration
-
 // Package answers compares the result of every function, operator, cast and input function with PostgreSQL 17's. The
 // calls come from the system catalogs of both servers, so a new function is covered without a change here.
 //
@@ -25,6 +23,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -59,6 +58,7 @@ const setup = oracle.SampleDefinitions + `;
 
 // inLocales runs a subtest for each of some options of CREATE DATABASE.
 func inLocales(t *testing.T, locales []string, test func(c *comparison, isFirst bool)) {
+	tier.Integration(t)
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	for i, locale := range locales {
 		name := fmt.Sprint(strings.ToLower(t.Name()), i)

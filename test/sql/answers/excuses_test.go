@@ -1,5 +1,3 @@
-//go:build integration
-
 package answers
 
 import (
@@ -59,8 +57,13 @@ var extensions = map[string]*regexp.Regexp{
 	"42P01": regexp.MustCompile(`^SELECT regclass\(.*\t\d+$`),
 }
 
+// callText returns what excuse.call matches.
+func callText(query string, arguments []string) string {
+	return query + "\t" + strings.Join(arguments, "\t")
+}
+
 func (c *comparison) isExcused(query string, arguments []string, want, got answer) bool {
-	call := query + "\t" + strings.Join(arguments, "\t")
+	call := callText(query, arguments)
 	if pattern := extensions[want.code]; pattern != nil && got.code == "" && pattern.MatchString(call) {
 		return true
 	}

@@ -1,5 +1,3 @@
-//go:build integration
-
 package answers
 
 import (
@@ -99,7 +97,7 @@ func (c *comparison) compareExtensionCall(call []string, values map[string][]str
 	case result == "record" && strings.HasSuffix(call[1], "grid"):
 		expression = "ST_AsEWKT(geom, 9), i, j FROM " + expression
 	}
-	c.compare("SELECT "+expression+" LIMIT 9", 5**most, domains...)
+	c.compare(rowsOf(expression), 5**most, domains...)
 }
 
 // These are conditions for excuse.judge.

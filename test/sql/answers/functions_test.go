@@ -1,5 +1,3 @@
-//go:build integration
-
 package answers
 
 import (
@@ -14,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-// callsQuery lists a template, the function's name, the argument types and the result type of each call whose result
-// depends only on its arguments and on settings.
+// callsQuery lists a template, the function's name, the argument types, the result type and the volatility of each call
+// whose result depends only on its arguments and on settings.
 const callsQuery = `
 	WITH functions AS (
 		SELECT p.*, (SELECT string_agg(typname, ' ' ORDER BY n)
@@ -26,10 +24,11 @@ const callsQuery = `
 			AND (provolatile = 'i' OR proname !~ '^(pg_|has_|to_reg|current_|txid_|row_security)|to_xml'))
 	SELECT quote_ident(proname) || '(' || repeat('§, ', pronargs - 1)
 		|| CASE WHEN provariadic IN (0, '"any"'::regtype) THEN '' ELSE 'VARIADIC ' END || '§)', proname::text, types,
-		result FROM functions
-	UNION SELECT CASE oprkind WHEN 'b' THEN '§ ' ELSE '' END || oprname || ' §', proname, types, result
-	FROM pg_operator JOIN functions f ON f.oid = oprcode
-	UNION SELECT '§::"' || t.typname || '"', '', s.typname, t.typname
+		result, provolatile::text FROM functions
+	UNION SELECT CASE oprkind WHEN 'b' THEN '§ ' ELSE '' END || oprname || ' §', proname, types, result,
+		provolatile::text FROM pg_operator JOIN functions f ON f.oid = oprcode
+	UNION SELECT '§::"' || t.typname || '"', '', s.typname, t.typname,
+		coalesce((SELECT provolatile::text FROM pg_proc WHERE oid = castfunc), 's')
 	FROM pg_cast JOIN pg_type s ON s.oid = castsource JOIN pg_type t ON t.oid = casttarget WHERE t.typname !~ '^reg'
 	ORDER BY 2, 3, 1`
 
@@ -96,13 +95,16 @@ func withParameters(template string, types []string) string {
 	return template
 }
 
+// rowsOf returns the query for an expression, which may return a set.
+func rowsOf(expression string) string { return "SELECT " + expression + " LIMIT 9" }
+
 func TestFunctions(t *testing.T) {
 	tier.Long(t)
 	inLocales(t, locales, func(c *comparison, isFirst bool) {
 		for _, call := range c.rows(c.postgres, callsQuery) {
 			for _, types := range concrete(call[2]) {
 				if isFirst || slices.ContainsFunc(types, localized.MatchString) {
-					c.compare("SELECT "+withParameters(call[0], types)+" LIMIT 9", *most, domainsOf(call[1], types)...)
+					c.compare(rowsOf(withParameters(call[0], types)), *most, domainsOf(call[1], types)...)
 				}
 			}
 		}
