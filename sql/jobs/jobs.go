@@ -578,7 +578,8 @@ func (r *Registry) startUnclaimed(found []record) (locked error) {
 func (r *Registry) tryChange(id int64, change func(*record) bool) (changed bool, _ error) {
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 		j, err := read(ctx, t, key(id), kvpb.LockUpdate, kvpb.WaitError)
-		if changed = err == nil && j != nil && change(j); !changed {
+		changed = err == nil && j != nil && change(j)
+		if !changed {
 			return err
 		}
 		return put(ctx, t, j)

@@ -49,7 +49,8 @@ func (f *flashback) checkFormerOwners(ctx context.Context) error {
 			returning = append(returning, fmt.Sprintf("%s belonged to role %s", catalog.Describe(d), quote(former)))
 		case f.redefines(id) || f.gainsReferences(id):
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"cannot flash back the definition of %s to a time at which role %q owned it", catalog.Describe(d), former).
+				"cannot flash back the definition of %s to a time at which role %q owned it",
+				catalog.Describe(d), former).
 				WithHint("Choose a time after the change of its owner, or copy the rows with FOR SYSTEM_TIME AS OF.")
 		}
 	}

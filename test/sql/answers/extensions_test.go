@@ -154,8 +154,8 @@ var extensionExcuses = []excuse{
 	{call: calls(overlays+` contains\w* covers coveredby crosses d\w*within disjoint equals intersects overlaps relate
 		touches within \w*cc?w forcerhr normalize simplify linelocatepoint`, anyOf(invalidShapes))},
 	// PostGIS assumes that the shell bounds a polygon, and that the corners of a box are in order.
-	{call: regexp.MustCompile(`(geometry_|box|" [^\w ]+ \$|envelope|expand|bounding|geo(hash|json)|distance|grid|longest)` +
-		anyOf(holeOutside))},
+	{call: regexp.MustCompile(`(geometry_|box|" [^\w ]+ \$|envelope|expand|bounding|geo(hash|json)|` +
+		`distance|grid|longest)` + anyOf(holeOutside))},
 	{call: calls("3dmakebox", "")},
 	// An empty shape has no box and no distance. PostGIS returns the initial value of a variable.
 	{call: regexp.MustCompile(`(geometry_(contains|within)\(|" [~@] ).*EMPTY`)},
