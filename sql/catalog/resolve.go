@@ -84,6 +84,9 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 	if t, isTable := d.(*Table); isTable {
 		d, err = x.atSnapshot(ctx, t)
 	}
+	if err == nil {
+		err = x.checkHolds()
+	}
 	if err != nil || d == nil {
 		return nil, err
 	}

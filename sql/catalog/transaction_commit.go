@@ -50,6 +50,19 @@ func (x *Transaction) checkTerm() error {
 	if x.term < x.manager.RejoinedIn() && x.txn.HasWrites() {
 		return pgerror.New(pgerror.SerializationFailure, "the transaction was aborted while its node was cut off")
 	}
+	if err := x.checkHolds(); err != nil {
+		return err
+	}
+	x.term = term
+	return nil
+}
+
+// checkHolds is the part of checkTerm that compares the tables. Each lookup of a table calls it too, so that a
+// statement never combines the versions from before and after a gap in the lease.
+func (x *Transaction) checkHolds() error {
+	if x.deadline == 0 || x.term == x.manager.term.Load() {
+		return nil
+	}
 	current, writes := x.manager.current.Load(), x.txn.HasWrites()
 	for _, h := range x.copyHolds() {
 		if !writes && h.modes.weak() <= AccessShare {
@@ -60,7 +73,6 @@ func (x *Transaction) checkTerm() error {
 			return x.StaleDescriptorError(h.id)
 		}
 	}
-	x.term = term
 	return nil
 }
 
