@@ -148,9 +148,6 @@ func toGeohash(c call) (datum, error) {
 		return invalid("a geohash can have at most %d characters", mostDigits)
 	}
 	center, digit := spatial.BoxAround(b.Min.Toward(b.Max, 0.5)), 0
-	touches := func(c spatial.Box) bool {
-		return b.Min.X <= c.Max.X && c.Min.X <= b.Max.X && b.Min.Y <= c.Max.Y && c.Min.Y <= b.Max.Y
-	}
 	var hash []byte
 	for bit := range 5 * cmp.Or(length, pointDigits) {
 		cells := halves(cell, bit)
@@ -158,7 +155,7 @@ func toGeohash(c call) (datum, error) {
 		if cells[1].Contains(center) {
 			cell, digit = cells[1], digit|1
 		}
-		if length == 0 && !b.Min.At(b.Max) && touches(cells[0]) && touches(cells[1]) {
+		if length == 0 && !b.Min.At(b.Max) && b.Overlaps(cells[0]) && b.Overlaps(cells[1]) {
 			break
 		}
 		if bit%5 == 4 {

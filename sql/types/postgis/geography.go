@@ -102,7 +102,7 @@ func defineGeography(r *registry) {
 	}
 	r.function("st_azimuth"+twoGeographies+") float8", func(c call) (datum, error) {
 		v, err := c.points(2)
-		if v == nil || v[0].At(v[1]) {
+		if err != nil || v[0].At(v[1]) {
 			return fail(err)
 		}
 		return number(c.surface().Azimuth(v[0], v[1]))

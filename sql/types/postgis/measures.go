@@ -132,7 +132,7 @@ func azimuth(a, b vertex) float64 {
 func defineAngles(r *registry) {
 	r.function("st_azimuth"+twoGeometries+") float8", func(c call) (datum, error) {
 		v, err := c.points(2)
-		if v == nil || v[0].At(v[1]) {
+		if err != nil || v[0].At(v[1]) {
 			return fail(err)
 		}
 		return number(azimuth(v[0], v[1]))
