@@ -531,10 +531,9 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 // executeOnce runs a portal within one attempt of the transaction.
 func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
 	if !p.started {
-		if err := s.statementAsOf(ctx, p.prepared); err != nil {
+		if err := s.beginClientStatement(ctx, p.prepared); err != nil {
 			return false, err
 		}
-		s.dialect.markStatement(p.prepared)
 	}
 	if !p.done && !p.prepared.planned() {
 		limited := limit > 0 && p.columns != nil

@@ -186,10 +186,9 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	}
 	s.beginImplicit()
 	s.tx.multiStatement, s.tx.moreFollows = several && s.tx.state == implicit, false
-	if err := s.statementAsOf(ctx, p); err != nil {
+	if err := s.beginClientStatement(ctx, p); err != nil {
 		return CommandTag{}, err
 	}
-	s.dialect.markStatement(p)
 	if !p.planned() {
 		tag, err := s.runUtility(ctx, p, nil, &output{session: s, describe: true})
 		if err == nil {

@@ -549,6 +549,32 @@ func (s *Session) openSchema(ctx context.Context) error {
 	return s.checkIdentity(ctx)
 }
 
+// beginClientStatement prepares the session for a statement of the client, in either protocol.
+func (s *Session) beginClientStatement(ctx context.Context, p *prepared) error {
+	if err := s.statementAsOf(ctx, p); err != nil {
+		return err
+	}
+	s.dialect.markStatement(p)
+	if s.tx.kv != nil && !s.looksBack() {
+		s.tx.kv.ReleaseViews()
+	}
+	return nil
+}
+
+// looksBack reports, between two statements of the client, whether the session may still read or restore an earlier
+// state of its transaction. An omission here makes that use fail; see txn.Txn.ReleaseViews.
+func (s *Session) looksBack() bool {
+	if len(s.tx.savepoints) > 0 || len(s.tx.largeObjects) > 0 || !s.tx.deferred.IsEmpty() {
+		return true
+	}
+	for _, p := range s.portals.byName {
+		if p.started && !p.held {
+			return true
+		}
+	}
+	return false
+}
+
 // beginStatement begins a statement, and the transaction if necessary. At READ COMMITTED the statement gets a new
 // snapshot of both the data and the schema. Open portals keep their own read views.
 func (s *Session) beginStatement(ctx context.Context) error {

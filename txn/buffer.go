@@ -126,6 +126,15 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 	return k
 }
 
+// dropHidden applies kvpb.DropHidden to a key.
+func (b *writeBuffer) dropHidden(k *bufferedKey, horizon int32) {
+	before := len(k.versions)
+	kept, droppedBytes := kvpb.DropHidden(k.versions, horizon)
+	dropped := before - len(kept)
+	k.versions, b.replaced = kept, b.replaced+dropped
+	b.sizeBytes -= droppedBytes + dropped*(bufferedOverhead/2)
+}
+
 func (b *writeBuffer) insert(k *bufferedKey) {
 	b.count, b.sizeBytes = b.count+1, b.sizeBytes+len(k.key)+bufferedOverhead
 	if b.tree == nil {

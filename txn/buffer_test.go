@@ -42,7 +42,7 @@ func TestBufferAgainstModel(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var b writeBuffer
 		var m model
-		var sequence, keepUpTo int32
+		var sequence, keepUpTo, horizon int32
 		for range seed % 2 * uint64(maxTreeKeys-random.IntN(8)) { // The buffer then grows and shrinks across the limit.
 			sequence++
 			b.put(fmt.Appendf(nil, "z%d", sequence), nil, sequence, 0, false)
@@ -51,7 +51,7 @@ func TestBufferAgainstModel(t *testing.T) {
 		for range 60 {
 			switch random.IntN(8) {
 			case 0: // a savepoint or a step
-				keepUpTo = sequence
+				horizon, keepUpTo = keepUpTo, sequence
 			case 1: // roll back to it
 				b.rollback(keepUpTo)
 				m = slices.DeleteFunc(m, func(w struct {
@@ -62,11 +62,7 @@ func TestBufferAgainstModel(t *testing.T) {
 				})
 			case 2, 3:
 				reverse := random.IntN(2) == 0
-				visible := sequence
-				if random.IntN(2) == 0 {
-					visible = keepUpTo
-				}
-				checkMerge(t, seed, &b, m, random, reverse, visible)
+				checkMerge(t, seed, &b, m, random, reverse, []int32{sequence, keepUpTo, horizon}[random.IntN(3)])
 			default:
 				sequence++
 				key := string(rune('a' + random.IntN(10)))
@@ -77,7 +73,7 @@ func TestBufferAgainstModel(t *testing.T) {
 				} else {
 					buffered = []byte(value)
 				}
-				b.put([]byte(key), buffered, sequence, keepUpTo, false)
+				b.dropHidden(b.put([]byte(key), buffered, sequence, keepUpTo, false), horizon)
 				m = append(m, struct {
 					key, value string
 					sequence   int32

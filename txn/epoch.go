@@ -40,6 +40,7 @@ type epoch struct {
 	sequence     int32 // of the last write
 	readSequence int32 // the last write that reads see, once stepping is set
 	savepoint    int32 // the sequence number of the last savepoint or ViewOfAllWrites
+	horizon      int32 // the sequence number of the last ReleaseViews
 	// snapshot is shared by the views of the current ReadCommitted statement; nil if none has been taken.
 	snapshot *snapshot
 	pinned   bool // see PinSnapshot

@@ -186,8 +186,11 @@ func randomTransaction(t *testing.T, db *txn.DB, random *rand.Rand, committed mo
 	defer x.Rollback(t.Context())
 	m := committed
 	savepoint, saved := x.Savepoint(), m
-	for range random.IntN(7) {
-		switch random.IntN(8) {
+	for range random.IntN(16) {
+		switch random.IntN(9) {
+		case 2:
+			x.ReleaseViews()
+			fallthrough
 		case 0:
 			savepoint, saved = x.Savepoint(), m
 		case 1:
@@ -205,4 +208,25 @@ func randomTransaction(t *testing.T, db *txn.DB, random *rand.Rand, committed mo
 		must(t, x.Commit(t.Context()))
 	}
 	return m
+}
+
+func TestReleasedViewsAndSavepointsFail(t *testing.T) {
+	store := onestore.Open(t)
+	db := txn.NewDB(txn.Config{Sender: store.Router, Clock: store.Clock, Node: 1})
+	defer db.Close()
+	x := db.Begin(txn.Options{})
+	defer x.Rollback(t.Context())
+	view, savepoint := x.View(), x.Savepoint()
+	mustSend(t, x, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: modelKey(0), Value: []byte("a")}}})
+	x.ReleaseViews()
+	get := &txn.Batch{View: &view, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: modelKey(0)}}}
+	if _, err := x.Send(t.Context(), get); err == nil {
+		t.Error("a released view was read")
+	}
+	if _, err := x.Share(t.Context(), view); err == nil {
+		t.Error("a released view was shared")
+	}
+	if x.RollbackTo(t.Context(), savepoint) == nil {
+		t.Error("the transaction returned to a released savepoint")
+	}
 }

@@ -424,7 +424,7 @@ func (t *Txn) noteFailedScansLocked(b *kvpb.BatchRequest) {
 func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	skipAbove, candidates := t.beginSkipping(b)
 	t.mu.Lock()
-	if err := t.usableLocked(); err != nil {
+	if err := t.usableAtLocked(b.View); err != nil {
 		t.mu.Unlock()
 		return nil, err
 	}
@@ -762,6 +762,7 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	q.Sequence = t.sequence
 	k := t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
 		q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
+	t.buffer.dropHidden(k, t.horizon)
 	if q.Kind == kvpb.Delete && q.Value != nil {
 		t.buffer.depart(k, kvpb.Departure{Sequence: t.sequence, Successor: q.Value})
 	}
@@ -862,10 +863,11 @@ func (t *Txn) Flush(ctx context.Context) error {
 
 // beginIntentsLocked records that intents are about to be written. first becomes the anchor key if there is none.
 func (t *Txn) beginIntentsLocked(first []byte) {
-	if t.txn.Key == nil || t.txn.Sequence != t.sequence {
-		t.changeLocked().Sequence = t.sequence
-		if t.txn.Key == nil { // changeLocked has just made t.txn a private copy, so it can be modified.
-			t.txn.Key, t.txn.Anchored = bytes.Clone(first), t.db.config.Clock.Now()
+	if t.txn.Key == nil || t.txn.Sequence != t.sequence || t.txn.Horizon != t.horizon {
+		c := t.changeLocked()
+		c.Sequence, c.Horizon = t.sequence, t.horizon
+		if c.Key == nil {
+			c.Key, c.Anchored = bytes.Clone(first), t.db.config.Clock.Now()
 		}
 	}
 	t.db.heartbeats.add(t)

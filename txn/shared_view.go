@@ -49,7 +49,7 @@ func (t *Txn) Share(ctx context.Context, view View) (*SharedView, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if err := t.usableLocked(); err != nil {
+	if err := t.usableAtLocked(&view); err != nil {
 		return nil, err
 	}
 	c := *t.txn

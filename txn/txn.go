@@ -195,8 +195,8 @@ type Savepoint struct {
 	id       kvpb.TxnID
 }
 
-// Savepoint returns a savepoint for RollbackTo. It stays valid until the transaction ends or restarts, and need not be
-// released.
+// Savepoint returns a savepoint for RollbackTo. It stays valid until the transaction ends, restarts or calls
+// ReleaseViews.
 func (t *Txn) Savepoint() Savepoint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -218,6 +218,9 @@ func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 	}
 	if s.id != t.txn.ID || s.epoch != t.txn.Epoch {
 		return &kvpb.RequestError{Message: "the savepoint is of an earlier attempt of the transaction"}
+	}
+	if s.sequence < t.horizon {
+		return errReleased
 	}
 	t.undoLocked(s.sequence)
 	t.held.rollback(s.mark)

@@ -13,8 +13,8 @@ import (
 // batch that carries a View reads the same data however many statements have run since the View was taken, so
 // statements can nest and cursors can be suspended. It corresponds to a PostgreSQL snapshot with its command ID.
 //
-// A View stays valid until the transaction ends, restarts, or rolls back to a savepoint that precedes the View. It
-// need not be released.
+// A View stays valid until the transaction ends, restarts, rolls back to a savepoint that precedes the View, or calls
+// ReleaseViews.
 type View struct {
 	// Sequence is the sequence number of the last own write that is visible.
 	Sequence int32
@@ -44,6 +44,25 @@ func (t *Txn) View() View {
 		t.snapshot = &snapshot{}
 	}
 	return View{Sequence: t.readSequence, snapshot: t.snapshot}
+}
+
+// ReleaseViews declares that no existing view or savepoint will be used again, so that the transaction need not keep
+// the values that it has overwritten. It begins a statement, except that the snapshot stays. A later use of such a view
+// or savepoint fails if the transaction has written between its creation and this call.
+func (t *Txn) ReleaseViews() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.horizon, t.readSequence = t.sequence, t.sequence
+}
+
+var errReleased = &kvpb.RequestError{Message: "the read view or savepoint has been released"}
+
+// usableAtLocked is usableLocked for reads with a view, which may be nil.
+func (t *Txn) usableAtLocked(view *View) error {
+	if view != nil && view.Sequence < t.horizon {
+		return errReleased
+	}
+	return t.usableLocked()
 }
 
 // ViewOfAllWrites is like View, but the result also sees the writes that the current statement has made so far.

@@ -164,6 +164,8 @@ type Transaction struct {
 	// HoldsSessionLocks is set if other transactions rely on this one's locks. It is then never taken for abandoned
 	// within MinExpiry of a heartbeat, even if its gateway is down.
 	HoldsSessionLocks bool
+	// Horizon is a sequence number below which the transaction will neither read nor roll back. See DropHidden.
+	Horizon int32
 }
 
 // Preparation is the state that a prepared transaction keeps in its record in place of a coordinator.
@@ -421,6 +423,7 @@ func (m *Transaction) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 14, m.PersistsLocks)
 	b = wire.AppendBool(b, 15, m.Deadlocked)
 	b = wire.AppendBool(b, 16, m.HoldsSessionLocks)
+	b = wire.AppendInt(b, 17, int64(m.Horizon))
 	return b
 }
 
@@ -467,6 +470,8 @@ func (m *Transaction) Unmarshal(b []byte) error {
 			m.Deadlocked = d.Bool()
 		case 16:
 			m.HoldsSessionLocks = d.Bool()
+		case 17:
+			m.Horizon = int32(d.Int())
 		}
 	}
 	return d.Err()

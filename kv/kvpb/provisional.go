@@ -3,6 +3,7 @@ package kvpb
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 )
 
 // Provisional is one write of a key by a transaction that has not ended. It is encoded as its zigzag sequence number,
@@ -37,4 +38,14 @@ func (p *Provisional) Unmarshal(b []byte) error {
 		p.Value, p.Weak = b[n+1:], b[n] == 2
 	}
 	return nil
+}
+
+// DropHidden removes those of a key's writes, oldest first, that no read at or above the sequence number horizon sees.
+// None of them may have been rolled back. It keeps the first one for Request.Immutable, and returns the others' size.
+func DropHidden(writes []Provisional, horizon int32) (kept []Provisional, droppedBytes int) {
+	seen := 1
+	for ; seen+1 < len(writes) && writes[seen+1].Sequence <= horizon; seen++ {
+		droppedBytes += len(writes[seen].Value)
+	}
+	return slices.Delete(writes, min(1, len(writes)), min(seen, len(writes))), droppedBytes
 }

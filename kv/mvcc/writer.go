@@ -285,10 +285,15 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 			if _, again := old.written(sequence); again {
 				return nil // a replay
 			}
-			if sequence < old.Txn.Sequence || len(w.Earlier) > 0 && w.Earlier[0].Sequence <= old.Txn.Sequence {
+			// A failed commit rolls back its last writes, and the next one sends the buffered ones before them.
+			next.earlier, _ = kvpb.DropHidden(old.keep(w.Txn.IgnoredSeqNums), w.Txn.Horizon)
+			first := sequence
+			if len(w.Earlier) > 0 {
+				first = w.Earlier[0].Sequence
+			}
+			if n := len(next.earlier); n > 0 && first <= next.earlier[n-1].Sequence {
 				return &kvpb.RequestError{Message: "a transaction's writes to a key came out of order"}
 			}
-			next.earlier = old.keep(w.Txn.IgnoredSeqNums)
 		}
 	} else {
 		w.Stats.LockCount++

@@ -62,6 +62,7 @@ func TestStatementLimits(t *testing.T) {
 		{"savepoints of large objects", 200, pgerror.OutOfMemory},
 		{"replaced rows", 4, ""},
 		{"replaced rows", 200, pgerror.ProgramLimitExceeded},
+		{"forgotten rows", 200, ""},
 		{"settings", 200, pgerror.OutOfMemory},
 		{"recursive arguments", 90, pgerror.OutOfMemory},
 		{"recursive settings", 90, pgerror.OutOfMemory},
