@@ -27,7 +27,7 @@ type callStack struct {
 	activities []plpgsql.Activity
 	// subtransactions are the blocks with exception handlers that have been entered. The first begun of them have
 	// their savepoints.
-	subtransactions []sessionMark
+	subtransactions []savepoint
 	begun           int
 
 	// stack is the depth of the innermost call, and is charged to account.
@@ -206,8 +206,11 @@ func (c *callStack) useTransaction(ctx context.Context) error {
 	for ; c.begun < len(c.subtransactions); c.begun++ {
 		p := &c.subtransactions[c.begun]
 		atEntry := p.settings // A function that has been called since then may have settings of its own.
-		s.mark(p, 0)
+		s.mark(&p.sessionMark, 0)
 		p.settings = atEntry
+		if err := p.charge(s, c.subtransactions[:c.begun]); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -216,15 +219,16 @@ func (c *callStack) useTransaction(ctx context.Context) error {
 func (c *callStack) subtransaction(ctx context.Context, run func() error) (caught *pgerror.Error, fatal error) {
 	s := c.session
 	level := len(c.subtransactions)
-	c.subtransactions = append(c.subtransactions, sessionMark{settings: s.settings.snapshot()})
+	c.subtransactions = append(c.subtransactions, savepoint{sessionMark: sessionMark{settings: s.settings.snapshot()}})
 	readOnly := s.tx.readOnly
 	err := run()
 	s.tx.readOnly = readOnly // SET TRANSACTION READ ONLY ends with the block, as it does with a savepoint.
 	var start *sessionMark   // nil unless the block has set its savepoint and failed
 	if err != nil && c.begun > level {
-		start = new(c.subtransactions[level])
+		start = new(c.subtransactions[level].sessionMark)
 	}
-	c.subtransactions[level] = sessionMark{}
+	s.account.Release(&c.subtransactions[level].bytes)
+	c.subtransactions[level] = savepoint{}
 	c.subtransactions, c.begun = c.subtransactions[:level], min(c.begun, level)
 	if err != nil && ctx.Err() != nil {
 		if e := causeOfFailure(ctx, err); e.Code == pgerror.QueryCanceled || isAmbiguous(err) {

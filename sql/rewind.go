@@ -35,16 +35,14 @@ type transactionalPart interface {
 	bytes(s *Session, m, previous *sessionMark) int64
 }
 
-// sessionParts lists the parts in the order in which they are rewound. The first transactionalParts are undone by a
-// rollback, as in PostgreSQL, and must implement transactionalPart. The others are undone only by a retry.
-var sessionParts = [...]sessionPart{
-	portalPart{}, transactionPart{}, advisoryPart{}, constraintPart{}, notificationPart{}, largeObjectPart{},
-	settingsPart{},
-
-	heldCursorPart{}, preparedPart{}, sequencePart{}, randomPart{}, dialectPart{},
-}
-
-const transactionalParts = 7
+// transactionalParts are undone by a rollback, as in PostgreSQL, in this order. A retry then undoes retriedParts too.
+var (
+	transactionalParts = [...]transactionalPart{
+		portalPart{}, transactionPart{}, advisoryPart{}, constraintPart{}, notificationPart{}, largeObjectPart{},
+		settingsPart{},
+	}
+	retriedParts = [...]sessionPart{heldCursorPart{}, preparedPart{}, sequencePart{}, randomPart{}, dialectPart{}}
+)
 
 // markKind is a set of flags that say how a mark will be used.
 type markKind uint8
@@ -95,27 +93,33 @@ func (m *sessionMark) isWhole() bool { return m.kind&wholeTransaction != 0 }
 // mark stores the session's state in m.
 func (s *Session) mark(m *sessionMark, kind markKind) {
 	m.kind, m.irreversible = kind, s.tx.irreversible.Load()
-	for _, part := range partsFor(kind&forRetry != 0) {
+	for _, part := range transactionalParts {
 		part.mark(s, m)
+	}
+	if kind&forRetry != 0 {
+		for _, part := range retriedParts {
+			part.mark(s, m)
+		}
 	}
 }
 
 // rewind returns the session to a mark. It fails only if the mark is a savepoint to which the KV transaction cannot
 // return. The transaction must then be rolled back.
 func (s *Session) rewind(ctx context.Context, m *sessionMark, why rewindCause) error {
-	for _, part := range partsFor(why == retried) {
+	err := rewindParts(ctx, s, m, why, transactionalParts[:])
+	if err == nil && why == retried {
+		err = rewindParts(ctx, s, m, why, retriedParts[:])
+	}
+	return err
+}
+
+func rewindParts[P sessionPart](ctx context.Context, s *Session, m *sessionMark, why rewindCause, parts []P) error {
+	for _, part := range parts {
 		if err := part.rewind(ctx, s, m, why); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func partsFor(retry bool) []sessionPart {
-	if retry {
-		return sessionParts[:]
-	}
-	return sessionParts[:transactionalParts]
 }
 
 // preventRetry records an effect that no rewind undoes, so that the work since any earlier mark is not run again.

@@ -47,7 +47,10 @@ var otherFields = map[string]string{
 // none needs to.
 func TestSessionStateIsClassified(t *testing.T) {
 	var classified []string
-	for _, part := range sessionParts {
+	for _, part := range transactionalParts {
+		classified = append(classified, strings.Fields(rewoundFields[part])...)
+	}
+	for _, part := range retriedParts {
 		classified = append(classified, strings.Fields(rewoundFields[part])...)
 	}
 	for _, fields := range otherFields {

@@ -20,7 +20,7 @@ func (s *Session) runSavepoint(name string) error {
 	}
 	p := savepoint{name: name}
 	s.mark(&p.sessionMark, 0)
-	if err := s.chargeSavepoint(&p); err != nil {
+	if err := p.charge(s, s.tx.savepoints); err != nil {
 		return err
 	}
 	s.tx.savepoints = append(s.tx.savepoints, p)
@@ -30,14 +30,14 @@ func (s *Session) runSavepoint(name string) error {
 // noMark stands for the savepoint before the first one. It is never modified.
 var noMark sessionMark
 
-// chargeSavepoint charges a savepoint that is about to be added, including the state that it keeps alive.
-func (s *Session) chargeSavepoint(p *savepoint) error {
+// charge charges a new savepoint, including the state that it keeps alive. outer are the savepoints before it.
+func (p *savepoint) charge(s *Session, outer []savepoint) error {
 	bytes, previous := savepointBytes+int64(len(p.name)), &noMark
-	if n := len(s.tx.savepoints); n > 0 {
-		previous = &s.tx.savepoints[n-1].sessionMark
+	if n := len(outer); n > 0 {
+		previous = &outer[n-1].sessionMark
 	}
-	for _, part := range partsFor(false) {
-		bytes += part.(transactionalPart).bytes(s, &p.sessionMark, previous)
+	for _, part := range transactionalParts {
+		bytes += part.bytes(s, &p.sessionMark, previous)
 	}
 	return s.account.Resize(&p.bytes, bytes)
 }
