@@ -577,7 +577,7 @@ func (r *Registry) startUnclaimed(found []record) (locked error) {
 // no lock, since the holder may be a client: isLocked is then true for the error.
 func (r *Registry) tryChange(id int64, change func(*record) bool) (changed bool, _ error) {
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		j, err := read(ctx, t, key(id), kvpb.LockUpdate, kvpb.WaitError)
+		j, err := getWith(ctx, t, key(id), kvpb.LockUpdate, kvpb.WaitError)
 		changed = err == nil && j != nil && change(j)
 		if !changed {
 			return err
@@ -612,10 +612,13 @@ func (r *Registry) claimed(ctx context.Context, t *txn.Txn, id int64) (*record, 
 
 // get returns the record at a key, or nil if there is none.
 func get(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength) (*record, error) {
-	return read(ctx, t, key, lock, kvpb.WaitBlock)
+	return getWith(ctx, t, key, lock, kvpb.WaitBlock)
 }
 
-func read(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength, wait kvpb.WaitPolicy) (*record, error) {
+// getWith is get with a policy for a record that is locked.
+func getWith(
+	ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength, wait kvpb.WaitPolicy,
+) (*record, error) {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: lock}}, AllWrites: true, Wait: wait,
 	})

@@ -173,6 +173,12 @@ func copyAccess(d, from catalog.Descriptor) {
 	if t, ok := d.(*catalog.Table); ok {
 		from := from.(*catalog.Table)
 		t.RowSecurity, t.ForceRowSecurity, t.Policies = from.RowSecurity, from.ForceRowSecurity, from.Policies
+		for i := range t.Statistics {
+			isSame := func(o catalog.StatisticsObject) bool { return o.OID == t.Statistics[i].OID }
+			if at := slices.IndexFunc(from.Statistics, isSame); at >= 0 {
+				t.Statistics[i].Owner = from.Statistics[at].Owner
+			}
+		}
 	}
 }
 

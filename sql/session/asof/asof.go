@@ -66,7 +66,13 @@ func At(clock *hlc.Clock, micros int64) (hlc.Timestamp, error) {
 	case clock == nil:
 		return hlc.Timestamp{WallTime: unix * 1000}, nil
 	}
-	return clock.Calendar().Timestamp(unix*1000, clock.Now()), nil
+	calendar, now := clock.Calendar(), clock.Now()
+	at := calendar.Timestamp(unix*1000, now)
+	if at.WallTime == math.MaxInt64 && unix < calendar.Time(now).UnixMicro() {
+		return at, pgerror.New(pgerror.InvalidParameterValue, "the clocks have jumped over that time more than once").
+			WithHint("Choose a time at which the cluster was running.")
+	}
+	return at, nil
 }
 
 // ParseDecimal parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
