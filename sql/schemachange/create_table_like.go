@@ -90,6 +90,10 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 			n.Comment = old.Comment
 		}
 		if l.Options&includeStorage != 0 {
+			declared := catalog.Column{Type: old.Type, Storage: old.Storage}
+			if err := mergeHints("column", n, &declared); err != nil && n.InheritCount > 0 {
+				return err
+			}
 			n.Storage = old.Storage
 		}
 		if l.Options&includeCompression != 0 {

@@ -190,6 +190,11 @@ func (env *Env) linkOperator(
 		return types.OID(other.ID), cmp.Or(env.auth.requireOwner(other), env.catalog.Write(ctx, linked))
 	}
 	if o := builtInOperator(name, operands); o != nil {
+		linked := *link(&catalog.Operator{Commutator: o.Commutator, Negator: o.Negator})
+		if present, ok := types.OperatorByOID(linked); ok {
+			return 0, invalidDefinition("%s operator %s is already the %[1]s of operator %[3]s", role, o.Name,
+				present.Name)
+		}
 		return o.OID, nil
 	}
 	schema, err := env.creationSchema(ctx, name)

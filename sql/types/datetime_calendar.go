@@ -84,7 +84,7 @@ func roundMicros(v int64, precision int32) int64 {
 	if v >= 0 {
 		return (v + unit/2) / unit * unit
 	}
-	return -((-v + unit/2) / unit * unit)
+	return (v - unit/2) / unit * unit
 }
 
 func appendTwo(b []byte, v int) []byte { return append(b, byte('0'+v/10%10), byte('0'+v%10)) }

@@ -378,6 +378,9 @@ func (d *datetimeDecoder) word(text string) error {
 		}
 		d.timeMark = true
 	case julianWord:
+		if d.julian {
+			return errBadFormat
+		}
 		d.julian = true
 	case daylightWord:
 		if d.have&haveZone == 0 || d.daylight {

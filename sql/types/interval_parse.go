@@ -254,7 +254,8 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 	}
 	v, err := sum.value()
 	if err == nil && ago {
-		if v, err = NegateInterval(v); err != nil {
+		isLeast := v.Infinity() < 0 // Each field has its minimum, which cannot be negated.
+		if v, err = NegateInterval(v); err != nil || isLeast {
 			err = errIntervalOverflow
 		}
 	}
@@ -351,9 +352,9 @@ func intervalFieldError(err error) error {
 }
 
 // adjustInterval truncates an interval to the fields of its type, and rounds it to the type's precision.
-func adjustInterval(v IntervalValue, typmod int32) IntervalValue {
+func adjustInterval(v IntervalValue, typmod int32) (IntervalValue, error) {
 	if typmod < 0 || v.Infinity() != 0 {
-		return v
+		return v, nil
 	}
 	fields, precision := typmod>>16&intervalFullRange, typmod&0xffff
 	if fields != intervalFullRange {
@@ -374,7 +375,12 @@ func adjustInterval(v IntervalValue, typmod int32) IntervalValue {
 		}
 	}
 	if precision != intervalFullPrecision {
+		// Rounding adds half a unit, which can overflow.
+		if half := int64(uint64Powers[6-min(precision, 6)]) / 2; v.Micros > math.MaxInt64-half ||
+			v.Micros < math.MinInt64+half {
+			return v, intervalOutOfRange()
+		}
 		v.Micros = roundMicros(v.Micros, precision)
 	}
-	return v
+	return v, nil
 }

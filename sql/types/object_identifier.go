@@ -22,7 +22,7 @@ const maxObjectNameBytes = 64 << 10
 
 // parseReg is the input function of the reg* types. It accepts an object's name or OID.
 func parseReg(ctx *Context, t *T, text string) (Datum, error) {
-	if text == "-" {
+	if text == "-" && t.OID != RegoperOID && t.OID != RegoperatorOID { // The minus sign is an operator.
 		return Int(0), nil
 	}
 	if text != "" && spanOf(text, isDigit) == len(text) {

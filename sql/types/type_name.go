@@ -242,7 +242,8 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 		}
 	case IntervalOID:
 		return func(_ *Context, d Datum) (Datum, error) {
-			return IntervalOf(adjustInterval(d.Interval(), t.Typmod)), nil
+			v, err := adjustInterval(d.Interval(), t.Typmod)
+			return IntervalOf(v), err
 		}
 	}
 	if t.Family == ArrayFamily && t.Elem != nil && t.Elem.Typmod >= 0 {

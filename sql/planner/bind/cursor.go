@@ -24,17 +24,19 @@ func primaryKeyOf(scan *plan.Scan) (key []plan.ColumnID) {
 
 // sources returns the table scans that WHERE CURRENT OF can refer to if this SELECT is the query of a cursor. Each
 // result row must come from exactly one row of such a scan, so there are none if the query has grouping, DISTINCT or
-// window functions. In a join, only tables that appear once and have a locking clause qualify.
+// window functions. In a join, only tables to which exactly one locked reference refers qualify.
 func (q *selectBinder) sources() (scans []*plan.Scan) {
 	if !q.b.c.Cursor || !q.s.top || q.grouped || len(q.s.aggregates)+len(q.s.windows)+len(q.on) > 0 || q.e.Distinct {
 		return nil
 	}
+	qualifies := func(r *relation) bool {
+		return r.scan != nil && r.pastRow == nil && (len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0)
+	}
 	for _, r := range q.s.relations {
-		twice := slices.ContainsFunc(q.s.relations, func(other *relation) bool {
-			return other != r && other.table == r.table
-		})
-		if r.scan != nil && r.pastRow == nil && !twice &&
-			(len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0) {
+		isRival := func(other *relation) bool {
+			return other != r && qualifies(other) && other.scan.Table.ID == r.scan.Table.ID
+		}
+		if qualifies(r) && !slices.ContainsFunc(q.s.relations, isRival) {
 			scans = append(scans, r.scan)
 		}
 	}

@@ -185,7 +185,7 @@ func (m *memberBinder) insert(template *plan.Insert) (plan.Node, error) {
 	if n.OnConflict, err = m.onConflict(template.OnConflict, template.Row); err != nil || !n.OnConflict.Update {
 		return n, err
 	}
-	return n, x.conflictGenerated(n.OnConflict)
+	return n, cmp.Or(b.checkReplicaIdentity(t, catalog.OnUpdate), x.conflictGenerated(n.OnConflict))
 }
 
 func (m *memberBinder) onConflict(

@@ -30,8 +30,9 @@ func defineAggregates(d definitions) {
 	d.aggregate("avg(int8)", always(func() types.Accumulator { return &decimalSum{average: true, integers: true} }))
 	d.aggregate("sum(numeric)", always(func() types.Accumulator { return &decimalSum{} }))
 	d.aggregate("avg(numeric)", always(func() types.Accumulator { return &decimalSum{average: true} }))
-	d.aggregate("sum(float8)", always(func() types.Accumulator { return &floatSum{} }))
-	d.aggregate("sum(float4)", always(func() types.Accumulator { return &floatSum{single: true} }))
+	neutral := math.Copysign(0, -1) // Adding -0 to 0 would give 0.
+	d.aggregate("sum(float8)", always(func() types.Accumulator { return &floatSum{sum: neutral} }))
+	d.aggregate("sum(float4)", always(func() types.Accumulator { return &floatSum{sum: neutral, single: true} }))
 	d.aggregate("avg(float8)", always(func() types.Accumulator { return &floatSum{average: true} }))
 	d.aggregate("avg(float4)", always(func() types.Accumulator { return &floatSum{average: true} }))
 	d.aggregate("sum(interval)", always(func() types.Accumulator { return &intervalSum{} }))

@@ -446,6 +446,11 @@ func defineIndexProperties(d definitions) {
 	} {
 		method, _, _ := strings.Cut(signature, "_")
 		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			const lastBlock = 1<<32 - 1
+			if len(a) > 1 && (a[1].I < 0 || a[1].I > lastBlock) {
+				return types.DNull, pgerror.Newf(pgerror.NumericValueOutOfRange,
+					"block number out of range: %d", a[1].I)
+			}
 			return types.Int(0), s.CheckIndexMaintenance(ctx.Ctx, types.OID(a[0].I), method)
 		})
 	}
