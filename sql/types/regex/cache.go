@@ -1,6 +1,9 @@
 package regex
 
-import "sync"
+import (
+	"strings"
+	"sync"
+)
 
 // A Cache holds compiled patterns, and is cleared when their total size exceeds a limit. The zero value is empty. It is
 // safe for concurrent use.
@@ -33,4 +36,21 @@ func (c *Cache[K, V]) Put(key K, value V, size int) {
 	}
 	c.entries[key] = value
 	c.size += entrySize + size
+}
+
+// Cached returns the value of a short text from a cache, or else from parse. Errors are not cached.
+func Cached[V any](c *Cache[string, V], text string, parse func(string) (V, error)) (V, error) {
+	const longestKept = 1 << 10
+	if len(text) > longestKept {
+		return parse(text)
+	}
+	if value, ok := c.Get(text); ok {
+		return value, nil
+	}
+	text = strings.Clone(text) // It may be a part of a large buffer.
+	value, err := parse(text)
+	if err == nil {
+		c.Put(text, value, len(text))
+	}
+	return value, err
 }

@@ -2,7 +2,6 @@ package regex
 
 import (
 	"slices"
-	"strings"
 )
 
 // division is the state of assigning capture groups within a repetition such as (a|b)*: the repetition has completed
@@ -58,7 +57,7 @@ func (m *matcher) attempt(f func() bool) bool {
 	if !m.take(&m.held, frameBytes+8*len(m.groups)) {
 		return false
 	}
-	before := slices.Clone(m.groups)
+	before := append(make([]int, 0, 8), m.groups...)
 	if f() {
 		return true
 	}
@@ -83,8 +82,9 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 			return false
 		}
 		if m.expression.ignoreCase {
-			lower := m.expression.letters.ToLower
-			return strings.Map(lower, m.text[from:to]) == strings.Map(lower, m.text[begin:end])
+			return slices.EqualFunc([]rune(m.text[from:to]), []rune(m.text[begin:end]), func(a, b rune) bool {
+				return m.expression.letters.ToLower(a) == m.expression.letters.ToLower(b)
+			})
 		}
 		return m.text[from:to] == m.text[begin:end]
 	case sequence:

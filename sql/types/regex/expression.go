@@ -5,13 +5,12 @@
 // A pattern is parsed into a tree (parse.go) and compiled into an NFA program (program.go). Simulating the NFA finds
 // the start and the possible ends of the leftmost match, in time proportional to the input (search.go). Capture groups
 // are then assigned by dividing the match from left to right, making each part as long or short as it prefers
-// (captures.go). If the caller only asks whether there is a match, and Go's regexp package supports the whole pattern,
-// that package is used because it is faster (goregexp.go).
+// (captures.go). Whether there is a match at all is decided much faster by a deterministic automaton (automaton.go).
 package regex
 
 import (
-	"regexp"
 	"strings"
+	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/ctype"
@@ -40,7 +39,9 @@ type Expression struct {
 	letters    ctype.Letters
 	// references is set if the pattern has back references.
 	references bool
-	goRegexp   *regexp.Regexp // the equivalent for Go's regexp package, or nil
+	// automaton is built when the effort of the searches so far has reached automatonEffort, and may remain nil.
+	automaton atomic.Pointer[automaton]
+	effort    atomic.Int64
 }
 
 // Groups returns the number of capture groups.
@@ -48,20 +49,41 @@ func (e *Expression) Groups() int { return e.groups }
 
 // Matches reports whether the text has a match. It fails if the statement is canceled during a long search.
 func (e *Expression) Matches(limiter limit.Limiter, text string) (bool, error) {
-	if e.goRegexp == nil {
-		found, err := e.Match(limiter, text, 0)
-		return found != nil, err
+	if found, ok := e.automatonFor(text).matches(text); ok {
+		return found, nil
 	}
-	if reader := ReaderIfLong(limiter, text, len(e.program)); reader != nil {
-		return e.goRegexp.MatchReader(reader), limiter.Interrupted()
+	found, err := e.simulate(limiter, text, 0)
+	return found != nil, err
+}
+
+// automatonEffort is the number of bytes that the NFA can search in the time that building a small automaton takes.
+const automatonEffort = 1024
+
+// automatonFor returns the automaton with which to search a text, or nil.
+func (e *Expression) automatonFor(text string) *automaton {
+	const searchEffort = 16
+	if own := int64(searchEffort + len(text)); e.effort.Load() < automatonEffort {
+		if total := e.effort.Add(own); total >= automatonEffort && total-own < automatonEffort {
+			e.automaton.Store(newAutomaton(e))
+		}
 	}
-	return e.goRegexp.MatchString(text), nil
+	return e.automaton.Load()
 }
 
 // Match finds the first match that begins at or after the byte offset from. It returns the start and end offsets of the
 // match and of each group, with -1 for a group that did not participate, or nil if there is no match. It fails if the
 // search would take too long or the limiter stops it.
 func (e *Expression) Match(limiter limit.Limiter, text string, from int) ([]int, error) {
+	if from == 0 {
+		if found, ok := e.automatonFor(text).matches(text); ok && !found {
+			return nil, nil
+		}
+	}
+	return e.simulate(limiter, text, from)
+}
+
+// simulate is Match without the automaton.
+func (e *Expression) simulate(limiter limit.Limiter, text string, from int) ([]int, error) {
 	m := &matcher{limiter: limiter, expression: e, text: text}
 	for {
 		begin, shortest, longest := m.search(e.root, from)
@@ -140,17 +162,8 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 		return nil, errTooComplex()
 	}
 	e.program = c.program
-	// Go's package ignores case by Unicode, but its words consist of ASCII characters.
-	if (e.letters == ctype.Default || e.letters == ctype.ASCII && !e.ignoreCase) &&
-		len(pattern)+len(e.program) <= maximumGoRegexp {
-		e.goRegexp = goRegexp(root, e.ignoreCase)
-	}
 	return e, nil
 }
-
-// maximumGoRegexp is the largest size (pattern bytes plus instructions) of a pattern that is also compiled with Go's
-// regexp package. The limit exists because that compiler cannot be interrupted.
-const maximumGoRegexp = 30000
 
 func errTooComplex() *pgerror.Error { return invalid("regular expression is too complex") }
 

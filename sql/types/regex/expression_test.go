@@ -73,8 +73,7 @@ func TestMalformed(t *testing.T) {
 	}
 }
 
-// FuzzMatch compares with Go's regexp package where that supports the pattern, and checks that groups lie within the
-// match.
+// FuzzMatch compares the automaton with the NFA, and checks that groups lie within the match.
 func FuzzMatch(f *testing.F) {
 	for _, pattern := range []string{`(a|b)*?c\1`, `(?<=a)[^b-d[:digit:]]{1,3}`, `(?i)\mx|y\M$`, `((a)|b)*(c?)+`} {
 		f.Add(pattern, "abcabc xy")
@@ -87,11 +86,11 @@ func FuzzMatch(f *testing.F) {
 		if err != nil {
 			return
 		}
-		found, err := e.Match(limit.None, text, 0)
+		found, err := e.simulate(limit.None, text, 0)
 		if err != nil {
 			return
 		}
-		if e.goRegexp != nil && e.goRegexp.MatchString(text) != (found != nil) {
+		if got, ok := newAutomaton(e).matches(text); ok && got != (found != nil) {
 			t.Fatalf("%q in %q: got %v", pattern, text, found)
 		}
 		for _, bound := range found {

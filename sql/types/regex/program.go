@@ -1,5 +1,7 @@
 package regex
 
+import "unicode/utf8"
+
 // operation is the opcode of an NFA instruction.
 type operation uint8
 
@@ -13,6 +15,7 @@ const (
 
 type instruction struct {
 	operation operation
+	loops     int32 // the number of backward jumps before this instruction
 	target    int
 	node      *node
 }
@@ -35,9 +38,23 @@ type compiler struct {
 	// emitted counts the calls of emit, to limit compile time. The limit on instructions is not enough, because nested
 	// repetitions of an empty part, such as ((?:){255}){255}, take time but add no instructions.
 	emitted int
+	loops   int32
+}
+
+// mayTake reports whether a match of a node can be as long as some number of bytes.
+func (e *Expression) mayTake(n *node, bytes int) bool {
+	if bytes <= utf8.UTFMax*(n.end-n.begin) {
+		return true
+	}
+	if n.begin == n.end {
+		return false
+	}
+	last := &e.program[n.end-1]
+	return last.operation == jump || last.loops > e.program[n.begin].loops
 }
 
 func (c *compiler) add(i instruction) int {
+	i.loops = c.loops
 	c.program = append(c.program, i)
 	return len(c.program) - 1
 }
@@ -129,6 +146,7 @@ func (c *compiler) repeat(n *node) bool {
 			return false
 		}
 		c.add(instruction{operation: jump, target: begin})
+		c.loops++
 		c.program[begin].target = len(c.program)
 		return true
 	}

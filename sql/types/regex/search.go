@@ -64,14 +64,31 @@ type thread struct{ at, begin int }
 // threads is a set of threads with at most one per instruction. If two threads reach the same instruction, the one that
 // was added first is kept.
 type threads struct {
-	list []thread
-	seen []int // the generation in which each instruction was last added
-	now  int
+	slots []thread
+	count int
+	seen  []int // the generation in which each instruction was last added
+	now   int
 }
 
-func newThreads(size int) *threads { return &threads{seen: make([]int, size), now: 1} }
+// threadSpace lets the threads of a small program stay on the stack.
+type threadSpace struct {
+	slots [16]thread
+	seen  [16]int
+}
 
-func (t *threads) clear() { t.list, t.now = t.list[:0], t.now+1 }
+// threads returns an empty set for a number of instructions.
+func (s *threadSpace) threads(size int) threads {
+	if size > len(s.seen) {
+		return threads{slots: make([]thread, size), seen: make([]int, size), now: 1}
+	}
+	return threads{slots: s.slots[:], seen: s.seen[:], now: 1}
+}
+
+func (t *threads) list() []thread { return t.slots[:t.count] }
+
+func (t *threads) add(added thread) { t.slots[t.count], t.count = added, t.count+1 }
+
+func (t *threads) clear() { t.count, t.now = 0, t.now+1 }
 
 func runeLength(s string) int {
 	_, size := utf8.DecodeRuneInString(s)
@@ -98,7 +115,7 @@ func (m *matcher) search(n *node, from int) (begin, shortest, longest int) {
 // memory of the result is charged to m.held.
 func (m *matcher) ends(n *node, begin, limit int) []int {
 	const endBytes = 16 // Each offset takes 8 bytes, and append may allocate twice the capacity needed.
-	var out []int
+	out := make([]int, 0, 4)
 	m.run(n, begin, limit, false, func(_ thread, at int) bool {
 		out = append(out, at)
 		return m.take(&m.held, endBytes)
@@ -108,6 +125,10 @@ func (m *matcher) ends(n *node, begin, limit int) []int {
 
 // fits reports whether a node matches exactly text[begin:end].
 func (m *matcher) fits(n *node, begin, end int) bool {
+	m.steps++
+	if !m.expression.mayTake(n, end-begin) {
+		return false
+	}
 	found := false
 	m.run(n, begin, end, false, func(_ thread, at int) bool {
 		found = found || at == end
@@ -122,11 +143,13 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 	if m.steps += (n.end-n.begin)/16 + 1; m.err != nil || m.steps > m.nextCheck && m.givesUp() {
 		return
 	}
-	current, next := newThreads(n.end-n.begin+1), newThreads(n.end-n.begin+1)
+	var spaces [2]threadSpace
+	first, second := spaces[0].threads(n.end-n.begin+1), spaces[1].threads(n.end-n.begin+1)
+	current, next := &first, &second
 	m.follow(n, current, thread{n.begin, from}, from)
 	found := false
 	for at := from; ; {
-		for _, t := range current.list {
+		for _, t := range current.list() {
 			if t.at == n.end {
 				found = true
 				if !matched(t, at) {
@@ -137,16 +160,16 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 				break
 			}
 		}
-		if at >= limit || len(current.list) == 0 && (found || !anywhere) {
+		if at >= limit || current.count == 0 && (found || !anywhere) {
 			return
 		}
-		if m.steps += len(current.list) + 1; m.steps > m.nextCheck && m.givesUp() {
+		if m.steps += current.count + 1; m.steps > m.nextCheck && m.givesUp() {
 			return
 		}
 		r, size := utf8.DecodeRuneInString(m.text[at:])
 		at += size
 		next.clear()
-		for _, t := range current.list {
+		for _, t := range current.list() {
 			if e := m.expression; t.at < n.end && e.program[t.at].node.class.matches(r, e.ignoreCase, e.letters) {
 				m.follow(n, next, thread{t.at + 1, t.begin}, at)
 			}
@@ -166,12 +189,12 @@ func (m *matcher) follow(n *node, to *threads, t thread, at int) {
 		}
 		to.seen[t.at-n.begin] = to.now
 		if t.at == n.end {
-			to.list = append(to.list, t)
+			to.add(t)
 			return
 		}
 		switch i := &m.expression.program[t.at]; i.operation {
 		case consume:
-			to.list = append(to.list, t)
+			to.add(t)
 			return
 		case fork:
 			m.follow(n, to, thread{t.at + 1, t.begin}, at)
