@@ -160,7 +160,7 @@ var (
 	TSVector      = keyedType(TSVectorOID, func(s string) string {
 		return textsearch.DecodeVector(s).SortKey()
 	})
-	TSQuery               = keyedType(TSQueryOID, func(s string) string { return textsearch.DecodeQuery(s).SortKey() })
+	TSQuery               = keyedType(TSQueryOID, textsearch.QuerySortKey)
 	Citext                = keyedType(CitextOID, lowerCase)
 	Record                = builtin(RecordOID, TupleFamily)
 	Cstring               = builtin(CstringOID, BytesFamily)

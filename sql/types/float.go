@@ -1,8 +1,9 @@
 package types
 
 import (
+	"bytes"
 	"math"
-	"math/big"
+	"math/bits"
 	"strconv"
 	"strings"
 
@@ -117,40 +118,37 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 // appendLargeFloat formats a float whose shortest form may lie exactly halfway to a neighboring float. PostgreSQL
 // prints an extra digit in that case, because its Ryu implementation, unlike Go's, does not rely on the reader rounding
 // to even.
-func appendLargeFloat(b []byte, f float64, bits, limit int) []byte {
+func appendLargeFloat(b []byte, f float64, size, limit int) []byte {
 	var shortest [32]byte
-	text := strconv.AppendFloat(shortest[:0], f, 'e', -1, bits)
-	value, _, err := big.ParseFloat(string(text), 10, 200, big.ToNearestEven)
-	if err != nil {
-		return appendGeneral(b, f, -1, limit)
-	}
-	below, above := math.Nextafter(f, math.Inf(-1)), math.Nextafter(f, math.Inf(1))
-	if bits == 32 {
-		below = float64(math.Nextafter32(float32(f), float32(math.Inf(-1))))
-		above = float64(math.Nextafter32(float32(f), float32(math.Inf(1))))
-	}
-	value.Add(value, value)
-	for _, neighbour := range []float64{below, above} {
-		sum := new(big.Float).SetPrec(200).SetFloat64(f)
-		if sum.Add(sum, big.NewFloat(neighbour)).Cmp(value) == 0 {
-			digits := 0
-			for _, c := range text[:strings.IndexByte(string(text), 'e')] {
-				if isDigit(c) {
-					digits++
-				}
-			}
-			start := len(b)
-			half := appendGeneral(b, f, -1, limit)
-			plain := string(half[start:])
-			for digits++; digits <= 17; digits++ {
-				if b = appendGeneral(half[:start], f, digits, limit); string(b[start:]) != plain {
-					break
-				}
-			}
-			return b
+	mantissa, power, _ := bytes.Cut(strconv.AppendFloat(shortest[:0], math.Abs(f), 'e', -1, size), []byte("e"))
+	digits, coefficient := 0, uint64(0)
+	for _, c := range mantissa {
+		if isDigit(c) {
+			digits, coefficient = digits+1, coefficient*10+uint64(c-'0')
 		}
 	}
-	return appendGeneral(b, f, -1, limit)
+	exponent, _ := strconv.Atoi(string(power))
+	// The shortest form is an integer. It is halfway if its lowest bit is worth half the distance to a neighbor, which
+	// is smaller below a power of two.
+	zeros := bits.TrailingZeros64(coefficient)
+	lowestBit := zeros + exponent - (digits - 1)
+	fraction, halfUnit := math.Frexp(math.Abs(f))
+	halfUnit -= 54
+	if size == 32 {
+		halfUnit += 53 - 24
+	}
+	if fraction == 0.5 && lowestBit == halfUnit-1 && coefficient>>zeros%4 == 3 {
+		halfUnit--
+	}
+	start := len(b)
+	b = appendGeneral(b, f, -1, limit)
+	if lowestBit == halfUnit {
+		plain := string(b[start:])
+		for digits++; digits <= 17 && string(b[start:]) == plain; digits++ {
+			b = appendGeneral(b[:start], f, digits, limit)
+		}
+	}
+	return b
 }
 
 // appendGeneral is printf's %.*g, where precision -1 selects the shortest form. It uses an exponent for values of

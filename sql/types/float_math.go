@@ -45,22 +45,44 @@ func (a doubleDouble) over(b doubleDouble) doubleDouble {
 	return sumOf(q, q2).plus(doubleDouble{rest.high / b.high, 0})
 }
 
+// steps is the number of parts into which exponential divides each power of two.
+const steps = 256
+
+// inverseFactorials has 1/n! for each n.
+var inverseFactorials = func() (table [28]doubleDouble) {
+	table[0] = doubleDouble{1, 0}
+	for n := 1; n < len(table); n++ {
+		table[n] = table[n-1].over(doubleDouble{float64(n), 0})
+	}
+	return table
+}()
+
+// stepPowers has 2^(j/steps) for each j.
+var stepPowers = func() (table [steps]doubleDouble) {
+	for j := range table {
+		table[j] = doubledLn2.times(doubleDouble{float64(j) / steps, 0}).series(inverseFactorials[:], 0)
+	}
+	return table
+}()
+
+// series evaluates the polynomial in a with the given coefficients, followed by the coefficient rest.
+func (a doubleDouble) series(coefficients []doubleDouble, rest float64) doubleDouble {
+	sum := doubleDouble{rest, 0}
+	for i := len(coefficients) - 1; i >= 0; i-- {
+		sum = sum.times(a).plus(coefficients[i])
+	}
+	return sum
+}
+
 // exponential returns m and k such that e^a = m × 2^k.
 func (a doubleDouble) exponential() (doubleDouble, int) {
-	const halvings = 7
-	k := math.RoundToEven(a.high / doubledLn2.high)
-	r := a.plus(doubledLn2.times(doubleDouble{-k, 0}))
-	r = doubleDouble{math.Ldexp(r.high, -halvings), math.Ldexp(r.low, -halvings)}
-	term, sum := r, r // e^r - 1 by Taylor's series
-	for n := 2.0; n <= 11; n++ {
-		term = term.times(r).over(doubleDouble{n, 0})
-		sum = sum.plus(term)
-	}
-	// Undo each halving of r by squaring e^r. sum holds s = e^r - 1, so the new value is (1+s)² - 1 = s² + 2s.
-	for range halvings {
-		sum = sum.times(sum).plus(doubleDouble{2 * sum.high, 2 * sum.low})
-	}
-	return sum.plus(doubleDouble{1, 0}), int(k)
+	n := int(math.RoundToEven(a.high * (steps / math.Ln2)))
+	r := a.plus(doubledLn2.times(doubleDouble{-float64(n) / steps, 0}))
+	// r is below 2^-9, so a float is precise enough for the later terms of Taylor's series.
+	x := r.high
+	rest := 1.0/120 + x*(1.0/720+x*(1.0/5040+x*(1.0/40320+x/362880)))
+	j := n & (steps - 1)
+	return r.series(inverseFactorials[:5], rest).times(stepPowers[j]), (n - j) / steps
 }
 
 // logarithm returns ln x for a positive finite x. It refines math.Log with one step of Newton's method.

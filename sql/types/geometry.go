@@ -27,7 +27,7 @@ func appendShape(b []byte, ctx *Context, t *T, shape string) []byte {
 func GeometricFunction(name string) EvalFunc {
 	procedure := geometry.Procedures[name]
 	return func(ctx *Context, a []Datum) (Datum, error) {
-		args := make([]geometry.Value, len(a))
+		var args [2]geometry.Value
 		for i, d := range a {
 			args[i] = geometry.Value{Bits: d.I, Shape: d.S}
 		}

@@ -495,7 +495,7 @@ func parseNumericBinary(b []byte) (Datum, error) {
 	}
 	d.Exponent = int32(exponent)
 	if -exponent > scale { // Digits beyond the scale are truncated.
-		d.Coeff.Quo(&d.Coeff, powerOfTen(-exponent-scale))
+		d.Coeff.Quo(&d.Coeff, PowerOfTen(-exponent-scale))
 		d.Exponent = int32(-scale)
 	} else {
 		d = rescale(d, scale)

@@ -1,6 +1,7 @@
 package types
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,7 +30,14 @@ func (v *JSONValue) Field(key string) *JSONValue {
 	if v.Kind != JSONObject {
 		return nil
 	}
-	for i := len(v.Fields) - 1; i >= 0; i-- {
+	if v.unparsed > 0 && !v.searched { // Most objects are searched only once.
+		v.searched = true
+		if text, _ := jsonField(v.Raw, key, true); text != "" {
+			return new(lazyJSON(text, v.unparsed-1))
+		}
+		return nil
+	}
+	for i := len(v.parsed().Fields) - 1; i >= 0; i-- {
 		if v.Fields[i].Key == key {
 			return &v.Fields[i].Value
 		}
@@ -123,23 +131,16 @@ func (v *JSONValue) isScalar() bool { return v.Kind < JSONArray }
 func defineJSONBChanges() {
 	change := func(f func(v *JSONValue, arg Datum) (*JSONValue, error)) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
-			v, err := mustJSON(a[0].S)
+			v, err := f(new(lazyJSON(a[0].S, lazyLevels)).parsed(), a[1])
 			if err != nil {
 				return DNull, err
 			}
-			if v, err = f(v, a[1]); err != nil {
-				return DNull, err
-			}
-			b, err := v.AppendJSONB(nil)
+			b, err := v.AppendJSONB(make([]byte, 0, len(a[0].S)+len(a[1].S)))
 			return String(string(b)), err
 		}
 	}
 	define("jsonb_concat", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
-		w, err := mustJSON(arg.S)
-		if err != nil {
-			return nil, err
-		}
-		return concatenateJSON(v, w), nil
+		return concatenateJSON(v, new(lazyJSON(arg.S, lazyLevels)).parsed()), nil
 	}))
 	define("jsonb_delete", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
 		return v.withoutKeys([]Datum{arg})
@@ -169,7 +170,7 @@ func defineJSONBChanges() {
 
 func concatenateJSON(v, w *JSONValue) *JSONValue {
 	if v.Kind == JSONObject && w.Kind == JSONObject {
-		return &JSONValue{Kind: JSONObject, Fields: append(append([]JSONMember{}, v.Fields...), w.Fields...)}
+		return &JSONValue{Kind: JSONObject, Fields: slices.Concat(v.Fields, w.Fields)}
 	}
 	items := func(x *JSONValue) []JSONValue {
 		if x.Kind == JSONArray {
@@ -177,7 +178,14 @@ func concatenateJSON(v, w *JSONValue) *JSONValue {
 		}
 		return []JSONValue{*x}
 	}
-	return &JSONValue{Kind: JSONArray, Items: append(append([]JSONValue{}, items(v)...), items(w)...)}
+	return &JSONValue{Kind: JSONArray, Items: slices.Concat(items(v), items(w))}
+}
+
+// emptyCopy returns an empty array or object with room for the children of v.
+func (v *JSONValue) emptyCopy() *JSONValue {
+	return &JSONValue{
+		Kind: v.Kind, Items: make([]JSONValue, 0, len(v.Items)), Fields: make([]JSONMember, 0, len(v.Fields)),
+	}
 }
 
 func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
@@ -190,7 +198,7 @@ func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
 			unwanted[k.S] = true
 		}
 	}
-	r := &JSONValue{Kind: v.Kind}
+	r := v.emptyCopy()
 	for _, f := range v.Fields {
 		if !unwanted[f.Key] {
 			r.Fields = append(r.Fields, f)
@@ -214,7 +222,7 @@ func (v *JSONValue) withoutItem(i int64) (*JSONValue, error) {
 	if i < 0 {
 		i += int64(len(v.Items))
 	}
-	r := &JSONValue{Kind: JSONArray}
+	r := v.emptyCopy()
 	for n, item := range v.Items {
 		if int64(n) != i {
 			r.Items = append(r.Items, item)
@@ -230,7 +238,7 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 	if len(path) == 0 || v.isScalar() {
 		return v, nil
 	}
-	r := &JSONValue{Kind: v.Kind}
+	r := v.emptyCopy()
 	index := int64(-1)
 	if v.Kind == JSONArray {
 		i, err := strconv.ParseInt(trimSpace(path[0].S), 10, 32)
@@ -248,7 +256,7 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 		if len(path) == 1 {
 			return nil, nil
 		}
-		return x.withoutPath(path[1:], position+1)
+		return x.parsed().withoutPath(path[1:], position+1)
 	}
 	for i := range v.Items {
 		item := &v.Items[i]

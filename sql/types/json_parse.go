@@ -26,6 +26,10 @@ const (
 // JSONValue is a parsed JSON value.
 type JSONValue struct {
 	Kind JSONKind
+	// unparsed is positive if Items or Fields have not been read from Raw yet, and searched is set once Field has
+	// looked into Raw instead. See lazyJSON.
+	unparsed int8
+	searched bool
 	// Raw is the value's text as it was written.
 	Raw string
 	// String is the value of a JSONString, without escapes.
@@ -100,8 +104,10 @@ func (p *jsonParser) document() (*JSONValue, error) {
 	return &v, nil
 }
 
+var jsonSpace = [256]bool{' ': true, '\t': true, '\n': true, '\r': true}
+
 func (p *jsonParser) space() {
-	for p.at < len(p.text) && strings.IndexByte(" \t\n\r", p.text[p.at]) >= 0 {
+	for p.at < len(p.text) && jsonSpace[p.text[p.at]] {
 		p.at++
 	}
 }
@@ -238,6 +244,9 @@ func (p *jsonParser) enter() error {
 	return nil
 }
 
+// likelyChildren returns the capacity with which to begin the list of the members or elements of a text.
+func likelyChildren(text string) int { return min(1+strings.Count(text[:min(len(text), 512)], ","), 8) }
+
 func (p *jsonParser) object() (JSONValue, error) {
 	v := JSONValue{Kind: JSONObject}
 	if err := p.enter(); err != nil {
@@ -250,6 +259,9 @@ func (p *jsonParser) object() (JSONValue, error) {
 	if p.at < len(p.text) && p.text[p.at] == '}' {
 		p.at++
 		return v, p.normal.endObject(firstMember)
+	}
+	if p.build && p.depth == 1 {
+		v.Fields = make([]JSONMember, 0, likelyChildren(p.text))
 	}
 	for first := true; ; first = false {
 		p.space()
@@ -489,6 +501,9 @@ func AppendJSONString(b []byte, s string) []byte {
 // then bytewise, the last duplicate key wins, and numbers are printed as numerics. It returns 22003 for a number that
 // is out of range.
 func (v *JSONValue) AppendJSONB(b []byte) ([]byte, error) {
+	if v.unparsed > 0 {
+		return append(b, v.Raw...), nil
+	}
 	switch v.Kind {
 	case JSONString:
 		return AppendJSONString(b, v.String), nil

@@ -201,3 +201,43 @@ func jsonbHasElement(ctx *Context, array, part string) bool {
 	}
 	return false
 }
+
+// lazyLevels is the depth to which lazyJSON puts off parsing. Each of those levels scans its text once more.
+const lazyLevels = 4
+
+// lazyJSON returns the value of a jsonb text. If that is an array or an object, its Items or Fields must be read only
+// after a call of parsed. The result is not safe for concurrent use.
+func lazyJSON(text string, levels int8) JSONValue {
+	switch {
+	case levels > 0 && strings.HasPrefix(text, "{"):
+		return JSONValue{Kind: JSONObject, Raw: text, unparsed: levels}
+	case levels > 0 && strings.HasPrefix(text, "["):
+		return JSONValue{Kind: JSONArray, Raw: text, unparsed: levels}
+	}
+	p := jsonParser{text: text, build: true}
+	v, _ := p.value("JSON value") // The text of a jsonb is valid.
+	return v
+}
+
+// parsed fills in the Items or Fields of v if it lacks them, and returns v.
+func (v *JSONValue) parsed() *JSONValue {
+	if v.unparsed == 0 {
+		return v
+	}
+	if v.Kind == JSONArray {
+		v.Items = make([]JSONValue, 0, likelyChildren(v.Raw))
+	} else {
+		v.Fields = make([]JSONMember, 0, likelyChildren(v.Raw))
+	}
+	for key, value := range JSONMembers(v.Raw) {
+		child := lazyJSON(value, v.unparsed-1)
+		if v.Kind == JSONArray {
+			v.Items = append(v.Items, child)
+		} else {
+			name, _ := (&jsonParser{text: key, build: true}).string()
+			v.Fields = append(v.Fields, JSONMember{name, child})
+		}
+	}
+	v.unparsed = 0
+	return v
+}

@@ -21,7 +21,7 @@ type PathVariables struct {
 // QueryJSONPath returns the values that a path selects from a jsonb value. vars is an object with the path's variables.
 // If silent is set, a suppressible error, such as a missing key in strict mode or a non-numeric operand, ends the
 // search and sets failed instead of being returned. useZone permits comparisons between values with and without a time
-// zone, which otherwise fail with 0A000.
+// zone, which otherwise fail with 0A000. The Items and Fields of the results are not meaningful.
 func QueryJSONPath(ctx *Context, useZone bool, target, path string, vars PathVariables, silent bool) (
 	found []*JSONValue, failed bool, err error,
 ) {
@@ -32,17 +32,19 @@ func QueryJSONPath(ctx *Context, useZone bool, target, path string, vars PathVar
 	return runJSONPath(&pathRun{ctx: ctx, useZone: useZone, path: p}, target, vars, silent)
 }
 
+var noVariables = &JSONValue{Kind: JSONObject, Raw: "{}"}
+
 func runJSONPath(
 	r *pathRun, target string, vars PathVariables, silent bool,
 ) (found []*JSONValue, failed bool, err error) {
 	p := r.path
-	root, err := mustJSON(target)
-	if err != nil {
-		return nil, false, err
-	}
+	root := new(lazyJSON(target, lazyLevels))
 	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
-	if r.vars, err = mustJSON(vars.JSON); err != nil {
-		return nil, false, err
+	r.vars = noVariables
+	if vars.JSON != noVariables.Raw {
+		if r.vars, err = mustJSON(vars.JSON); err != nil {
+			return nil, false, err
+		}
 	}
 	if r.vars.Kind != JSONObject {
 		return nil, false, pgerror.New(pgerror.InvalidParameterValue, "\"vars\" argument is not an object").
@@ -51,11 +53,12 @@ func runJSONPath(
 	for name, datetime := range vars.Datetimes {
 		r.vars.Field(name).datetime = datetime
 	}
-	err = r.run(p.root, root, p.lax, &found)
+	err = r.run(p.root, root, p.lax, &r.results)
+	found = r.results
+	if err == errFound {
+		return found, false, nil
+	}
 	if soft, ok := errors.AsType[pathError](err); ok {
-		if r.onlyExistence && len(found) > 0 {
-			return found, false, nil
-		}
 		if silent {
 			return found, true, nil
 		}
@@ -99,6 +102,9 @@ func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent
 	return DNull, pgerror.New(pgerror.SingletonJSONItemRequired, "single boolean result is expected")
 }
 
+// errFound ends a run with onlyExistence.
+var errFound = errors.New("the path has a value")
+
 // pathError is a suppressible evaluation error, which a predicate turns into unknown.
 type pathError struct{ cause *pgerror.Error }
 
@@ -136,6 +142,7 @@ type pathRun struct {
 	lax bool
 	// onlyExistence is set if the caller only asks whether there is a value.
 	onlyExistence bool
+	results       []*JSONValue
 	size          int64 // the length of the innermost subscripted array
 	objects       int64 // the number of objects that keyvalue() has assigned an ID
 	// foundBytes is the memory of the values in the result and in the operands that are being evaluated.
@@ -150,6 +157,9 @@ func (r *pathRun) follow(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
 	if next == nil {
 		*found = append(*found, v)
+		if r.onlyExistence && found == &r.results {
+			return errFound
+		}
 		const valueBytes, pairBytes = 128, 512
 		if r.foundBytes += valueBytes; v.isScalar() {
 			r.foundBytes += int64(len(v.Raw))
@@ -252,7 +262,7 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 
 // each calls f for each element of an array or each value of an object.
 func (r *pathRun) each(v *JSONValue, f func(*JSONValue) error) error {
-	for i := range v.Items {
+	for i := range v.parsed().Items {
 		if err := f(&v.Items[i]); err != nil {
 			return err
 		}
@@ -300,7 +310,7 @@ func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) erro
 	defer func() { r.size = size }()
 	count := int64(1)
 	if v.Kind == JSONArray {
-		count = int64(len(v.Items))
+		count = int64(len(v.parsed().Items))
 	}
 	for _, index := range p.indexes {
 		r.size = count
@@ -345,7 +355,7 @@ func (r *pathRun) index(p *pathItem, v *JSONValue) (int64, error) {
 	}
 	whole := new(apd.Decimal).Set(d)
 	if whole.Exponent < 0 { // Truncate toward zero.
-		whole.Coeff.Quo(&whole.Coeff, powerOfTen(int64(-whole.Exponent)))
+		whole.Coeff.Quo(&whole.Coeff, PowerOfTen(int64(-whole.Exponent)))
 		whole.Exponent = 0
 	}
 	n, err := NumericToInt(Int4, whole)
@@ -368,7 +378,7 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 			continue
 		}
 		const pointerBytes = 16 // Each pointer takes 8 bytes, and append may allocate twice the capacity needed.
-		r.foundBytes += pointerBytes * int64(len(e.Items))
+		r.foundBytes += pointerBytes * int64(len(e.parsed().Items))
 		if err := r.ctx.Reserve(r.foundBytes); err != nil {
 			return nil, err
 		}
@@ -444,7 +454,7 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	case "size":
 		size := 1
 		if v.Kind == JSONArray {
-			size = len(v.Items)
+			size = len(v.parsed().Items)
 		} else if !r.path.lax {
 			return r.structural(pgerror.JSONArrayNotFound,
 				"jsonpath item method .size() can only be applied to an array")
@@ -477,7 +487,7 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	default: // floor and ceiling
 		whole := new(apd.Decimal).Set(d)
 		if whole.Exponent < 0 {
-			whole.Coeff.Quo(&whole.Coeff, powerOfTen(int64(-whole.Exponent)))
+			whole.Coeff.Quo(&whole.Coeff, PowerOfTen(int64(-whole.Exponent)))
 			whole.Exponent = 0
 		}
 		step := int64(0)
@@ -508,7 +518,7 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 		r.objects++
 		id = r.objects
 	}
-	for i := range v.Fields {
+	for i := range v.parsed().Fields {
 		pair := &JSONValue{Kind: JSONObject, Fields: []JSONMember{
 			{Key: "id", Value: *numberValue(NumericFromInt(id))}, {Key: "key", Value: *stringValue(v.Fields[i].Key)},
 			{Key: "value", Value: v.Fields[i].Value}}}

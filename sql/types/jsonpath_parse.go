@@ -10,7 +10,7 @@ import (
 )
 
 // A jsonpath is stored in PostgreSQL's output form, with names quoted and operations parenthesized. It is parsed again
-// each time it is used.
+// when it is used.
 
 // pathKind is the kind of a jsonpath node.
 type pathKind uint8
@@ -101,7 +101,14 @@ func parseJSONPathText(ctx *Context, text string) (Datum, error) {
 	return String(string(p.root.append(b, false, true))), nil
 }
 
+var compiledPaths regex.Cache[string, *jsonPath]
+
+// compileJSONPath parses a path. The result may be shared, and must not be changed.
 func compileJSONPath(ctx *Context, text string) (*jsonPath, error) {
+	return regex.Cached(&compiledPaths, text, func(text string) (*jsonPath, error) { return readJSONPath(ctx, text) })
+}
+
+func readJSONPath(ctx *Context, text string) (*jsonPath, error) {
 	p := &pathParser{ctx: ctx, text: text}
 	p.advance()
 	if p.token.kind == 0 && p.err == nil {

@@ -172,7 +172,8 @@ var powersOfTen = func() (table [40]apd.BigInt) {
 	return table
 }()
 
-func powerOfTen(n int64) *apd.BigInt {
+// PowerOfTen returns 10^n for n ≥ 0. The result must not be changed.
+func PowerOfTen(n int64) *apd.BigInt {
 	if n < int64(len(powersOfTen)) {
 		return &powersOfTen[n]
 	}
@@ -182,7 +183,7 @@ func powerOfTen(n int64) *apd.BigInt {
 
 func scaleUp(c *apd.BigInt, n int64) {
 	if n > 0 {
-		c.Mul(c, powerOfTen(n))
+		c.Mul(c, PowerOfTen(n))
 	}
 }
 
@@ -246,7 +247,7 @@ func rescale(d *apd.Decimal, scale int64) *apd.Decimal {
 		r.Negative = false
 		return r
 	} else {
-		divideRounded(&r.Coeff, &d.Coeff, powerOfTen(have-scale))
+		divideRounded(&r.Coeff, &d.Coeff, PowerOfTen(have-scale))
 	}
 	if r.Coeff.Sign() == 0 {
 		r.Negative = false

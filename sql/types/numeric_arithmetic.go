@@ -137,8 +137,8 @@ func DivideToScale(a, b *apd.Decimal, scale int64) *apd.Decimal {
 	return r
 }
 
-// leadingGroup returns the weight and value of the first base-10000 digit, which is how PostgreSQL stores numerics.
-func leadingGroup(d *apd.Decimal) (weight, group int64) {
+// LeadingGroup returns the weight and value of the first base-10000 digit, which is how PostgreSQL stores numerics.
+func LeadingGroup(d *apd.Decimal) (weight, group int64) {
 	if d.Coeff.Sign() == 0 {
 		return 0, 0
 	}
@@ -149,7 +149,7 @@ func leadingGroup(d *apd.Decimal) (weight, group int64) {
 	var v apd.BigInt
 	v.Set(&d.Coeff)
 	if drop >= 0 {
-		v.Quo(&v, powerOfTen(drop))
+		v.Quo(&v, PowerOfTen(drop))
 	} else {
 		scaleUp(&v, -drop)
 	}
@@ -157,8 +157,8 @@ func leadingGroup(d *apd.Decimal) (weight, group int64) {
 }
 
 func divisionScale(a, b *apd.Decimal) int64 {
-	weightA, firstA := leadingGroup(a)
-	weightB, firstB := leadingGroup(b)
+	weightA, firstA := LeadingGroup(a)
+	weightB, firstB := LeadingGroup(b)
 	weight := weightA - weightB
 	if firstA <= firstB {
 		weight--
@@ -201,7 +201,7 @@ func isIntegral(d *apd.Decimal) bool {
 		return true
 	}
 	var r apd.BigInt
-	r.Rem(&d.Coeff, powerOfTen(scaleOf(d)))
+	r.Rem(&d.Coeff, PowerOfTen(scaleOf(d)))
 	return r.Sign() == 0
 }
 

@@ -63,16 +63,19 @@ func bitsFor(digits int64) uint {
 func decimalOf(x *big.Float, scale int64) *apd.Decimal {
 	negative := x.Sign() < 0
 	x.Abs(x).Mul(x, binaryOf(apd.New(1, int32(scale)), x.Prec()))
-	coefficient, _ := x.Add(x, big.NewFloat(0.5)).Int(nil)
+	// An exact tie, as in 0.25^11.5, must round away from zero whichever way the error of x has gone.
+	coefficient, _ := x.Add(x, halfAndABit).Int(nil)
 	result := &apd.Decimal{Exponent: int32(-scale), Negative: negative && coefficient.Sign() != 0}
 	result.Coeff.SetMathBigInt(coefficient)
 	return result
 }
 
+var halfAndABit = new(big.Float).SetPrec(128).Add(big.NewFloat(0.5), big.NewFloat(1e-20))
+
 // binaryOf converts a finite numeric to a float with a precision in bits.
 func binaryOf(d *apd.Decimal, precision uint) *big.Float {
 	x := new(big.Float).SetPrec(precision).SetInt(d.Coeff.MathBigInt())
-	power := new(big.Float).SetInt(powerOfTen(int64(max(d.Exponent, -d.Exponent))).MathBigInt())
+	power := new(big.Float).SetInt(PowerOfTen(int64(max(d.Exponent, -d.Exponent))).MathBigInt())
 	if d.Exponent < 0 {
 		x.Quo(x, power)
 	} else {
@@ -92,29 +95,49 @@ func roughLogarithm(x *big.Float) float64 {
 	return math.Log(fraction) + float64(exponent)*math.Ln2
 }
 
-// binaryLogarithm returns ln x by Newton's method, each step of which doubles the number of correct bits.
+// binaryLogarithm returns ln x, with as many correct bits after the point as x has in all. With an estimate y, that is
+// y + ln(1 - t) for the tiny t = 1 - x × e^-y, whose series converges quickly.
 func binaryLogarithm(x *big.Float) *big.Float {
-	y := big.NewFloat(roughLogarithm(x))
-	for correct := uint(24); correct < x.Prec(); correct *= 2 {
-		y.SetPrec(min(2*correct, x.Prec()) + 64)
-		step := binaryExponential(new(big.Float).Neg(y))
-		y.Add(y, step.Sub(step.Mul(step, x), big.NewFloat(1)))
+	bits := x.Prec() + 32
+	y := new(big.Float).SetPrec(bits).SetFloat64(roughLogarithm(x))
+	product := binaryExponential(new(big.Float).Neg(y))
+	t := fixedPoint(product.Sub(big.NewFloat(1), product.Mul(product, x)), int(bits))
+	var sum, power, term, divisor, scratch big.Int
+	power.Set(t)
+	for n := int64(1); power.BitLen() > 1; n++ {
+		term.QuoRem(&power, divisor.SetInt64(n), &scratch)
+		sum.Add(&sum, &term)
+		power.Rsh(scratch.Mul(&power, t), bits)
 	}
-	return y
+	correction := new(big.Float).SetInt(&sum)
+	return y.Sub(y, correction.SetMantExp(correction, -int(bits)))
+}
+
+// fixedPoint returns x × 2^bits as an integer.
+func fixedPoint(x *big.Float, bits int) *big.Int {
+	n, _ := new(big.Float).SetMantExp(x, bits).Int(nil)
+	return n
 }
 
 // binaryExponential returns e^x with the precision of x. It halves x until the Taylor series converges quickly, and
 // then squares the result once for each halving.
 func binaryExponential(x *big.Float) *big.Float {
 	halvings := max(x.MantExp(nil)+int(math.Sqrt(float64(x.Prec()))), 0)
-	precision := x.Prec() + uint(halvings) + 32
-	small := new(big.Float).SetMantExp(x, -halvings)
-	sum, term := big.NewFloat(1).SetPrec(precision), big.NewFloat(1).SetPrec(precision)
-	for n := 1.0; term.Sign() != 0 && term.MantExp(nil) > -int(precision); n++ {
-		sum.Add(sum, term.Quo(term.Mul(term, small), big.NewFloat(n)))
+	bits := x.Prec() + uint(halvings) + 32
+	small := fixedPoint(x, int(bits)-halvings)
+	var sum, term, divisor, product, remainder big.Int
+	sum.SetBit(&sum, int(bits), 1)
+	term.Set(small)
+	for n := int64(2); term.Sign() != 0; n++ {
+		sum.Add(&sum, &term)
+		term.QuoRem(product.Rsh(product.Mul(&term, small), bits), divisor.SetInt64(n), &remainder)
 	}
+	exponent := -int(bits) // The value is sum × 2^exponent.
 	for range halvings {
-		sum.Mul(sum, sum)
+		excess := product.Mul(&sum, &sum).BitLen() - int(bits)
+		sum.Rsh(&product, uint(excess))
+		exponent = 2*exponent + excess
 	}
-	return sum.SetPrec(x.Prec())
+	result := new(big.Float).SetPrec(x.Prec()).SetInt(&sum)
+	return result.SetMantExp(result, exponent)
 }

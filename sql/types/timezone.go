@@ -275,16 +275,12 @@ func offsetOfLocal(location *time.Location, local int64) int {
 	seconds += postgresEpoch
 	before := time.Unix(seconds-day, 0).In(location)
 	_, first := before.Zone()
-	_, second := time.Unix(seconds+day, 0).In(location).Zone()
 	_, end := before.ZoneBounds()
 	if end.IsZero() || end.Unix() > seconds+day {
 		return first
 	}
 	boundary := end.Unix()
-	_, second2 := end.Zone()
-	if second2 != second {
-		second = second2
-	}
+	_, second := end.Zone()
 	asBefore, asAfter := seconds-int64(first), seconds-int64(second)
 	switch {
 	case asBefore < boundary && asAfter < boundary:

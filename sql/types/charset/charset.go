@@ -92,14 +92,21 @@ func ByID(id int64) *Encoding {
 
 // Named returns the encoding with a name or alias, or nil. It ignores case and punctuation, so "utf-8" is UTF8.
 func Named(name string) *Encoding {
-	wanted := normalize(name)
+	if e := byName[name]; e != nil {
+		return e
+	}
+	return byName[normalize(name)]
+}
+
+var byName = func() map[string]*Encoding {
+	names := map[string]*Encoding{}
 	for _, e := range all {
-		if normalize(e.Name) == wanted || wanted != "" && strings.Contains(" "+e.aliases+" ", " "+wanted+" ") {
-			return e
+		for _, name := range append(strings.Fields(e.aliases), e.Name, normalize(e.Name)) {
+			names[name] = e
 		}
 	}
-	return nil
-}
+	return names
+}()
 
 func normalize(name string) string {
 	return strings.Map(func(r rune) rune {

@@ -103,7 +103,7 @@ func defineArrayEdits(d definitions) {
 				return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
 					"removing elements from multidimensional arrays is not supported")
 			}
-			var kept []types.Datum
+			kept := make([]types.Datum, 0, len(array.Elems))
 			for _, e := range array.Elems {
 				if !notDistinct(ctx, t, e, a[1]) {
 					kept = append(kept, e)
@@ -237,6 +237,9 @@ func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	}
 	if ctx.Interrupted() != nil {
 		return false
+	}
+	if t.Family == types.BytesFamily && t.IsEqualByBytes() {
+		return a.S == b.S
 	}
 	order, err := ctx.Compare(t, a, b)
 	return err == nil && order == 0

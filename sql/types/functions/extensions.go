@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/pgdata"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // test/sql/tables generates the declarations of the members of most extensions. The functions of citext, pg_trgm
@@ -98,27 +98,8 @@ func (d definitions) commuted(signature, of string) {
 	})
 }
 
-// rememberLast returns a function that is like parse, but does not parse the same text twice in a row. It is safe for
-// concurrent use. It keeps only short texts, because its memory is not accounted for.
-func rememberLast[V any](parse func(string) (V, error)) func(string) (V, error) {
-	const longestKept = 1 << 10
-	type entry struct {
-		text  string
-		value V
-	}
-	var last atomic.Pointer[entry]
-	return func(text string) (V, error) {
-		if e := last.Load(); e != nil && e.text == text {
-			return e.value, nil
-		}
-		if len(text) > longestKept {
-			return parse(text)
-		}
-		text = strings.Clone(text) // It may be a part of a large buffer.
-		value, err := parse(text)
-		if err == nil {
-			last.Store(&entry{text, value})
-		}
-		return value, err
-	}
+// cached returns a function that is like parse, but remembers its results. It is safe for concurrent use.
+func cached[V any](parse func(string) (V, error)) func(string) (V, error) {
+	var cache regex.Cache[string, V]
+	return func(text string) (V, error) { return regex.Cached(&cache, text, parse) }
 }

@@ -116,9 +116,8 @@ func defineIntarray(d definitions) {
 		return reshaped(slices.DeleteFunc(x, memberOf(y)), a[0])
 	})
 	d.bind("boolop(_int4,query_int)", func([]*types.T, *types.T) types.EvalFunc {
-		parse := rememberLast(intarray.ParseQuery)
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			q, err := parse(a[1].S)
+			q, err := parseQueryInt(a[1].S)
 			if err != nil {
 				return types.DNull, err
 			}
@@ -184,3 +183,5 @@ func subarray(list, _ []int64, a []types.Datum) types.Datum {
 	}
 	return integerArray(list[start:end])
 }
+
+var parseQueryInt = cached(intarray.ParseQuery)

@@ -87,6 +87,8 @@ func ltreeElements(array types.Datum) ([]types.Datum, error) {
 	return elementsWithoutNulls(array)
 }
 
+var parseLquery, parseLtxtquery = cached(ltree.ParsePattern), cached(ltree.ParseSearch)
+
 // A pathTest tests a path against the second argument of an operator.
 type pathTest func(ctx *types.Context, path string, operand types.Datum) (bool, error)
 
@@ -103,9 +105,8 @@ func defineLtreeTests(d definitions) {
 		}
 	})
 	matcher := func() pathTest {
-		parse := rememberLast(ltree.ParsePattern)
 		return func(ctx *types.Context, path string, pattern types.Datum) (bool, error) {
-			p, err := parse(pattern.S)
+			p, err := parseLquery(pattern.S)
 			if err != nil {
 				return false, err
 			}
@@ -124,9 +125,8 @@ func defineLtreeTests(d definitions) {
 		}
 	})
 	d.pathTests("ltxtquery", "ltxtq_exec ltxtq_rexec _ltxtq_rexec _ltxtq_extract_exec", func() pathTest {
-		parse := rememberLast(ltree.ParseSearch)
 		return func(ctx *types.Context, path string, search types.Datum) (bool, error) {
-			s, err := parse(search.S)
+			s, err := parseLtxtquery(search.S)
 			if err != nil {
 				return false, err
 			}

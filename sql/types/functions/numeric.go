@@ -35,7 +35,7 @@ var (
 func scaleOf(d *apd.Decimal) int32 { return max(0, -d.Exponent) }
 
 func powerOfTen(n int32) *apd.BigInt {
-	return new(apd.BigInt).Exp(apd.NewBigInt(10), apd.NewBigInt(int64(n)), nil)
+	return types.PowerOfTen(int64(n))
 }
 
 // rescale returns d with a scale, rounded half away from zero.
@@ -48,6 +48,9 @@ func quantize(d *apd.Decimal, scale int32, round bool) *apd.Decimal {
 		return d
 	}
 	out := &apd.Decimal{Negative: d.Negative, Exponent: -scale}
+	if d.IsZero() {
+		return out
+	}
 	if shift := d.Exponent + scale; shift > 0 {
 		out.Coeff.Mul(&d.Coeff, powerOfTen(shift))
 	} else {
@@ -142,29 +145,8 @@ func divideTruncated(a, b *apd.Decimal) *apd.Decimal {
 // leading returns the first digit of d in base 10000, which is how PostgreSQL stores numerics, and that digit's weight
 // (its power of 10000). For example, 123456 has the digit 12 and the weight 1.
 func leading(d *apd.Decimal) (weight int, digit int) {
-	if d.IsZero() {
-		return 0, 0
-	}
-	adjusted := int(d.NumDigits()) + int(d.Exponent) - 1
-	weight = floorQuotient(adjusted, 4)
-	// want is the number of decimal digits, from 1 to 4, that make up the first base-10000 digit.
-	want := adjusted - 4*weight + 1
-	digits := d.Coeff.String()
-	for i := range want {
-		digit *= 10
-		if i < len(digits) {
-			digit += int(digits[i] - '0')
-		}
-	}
-	return weight, digit
-}
-
-func floorQuotient(a, b int) int {
-	q := a / b
-	if a%b < 0 {
-		q--
-	}
-	return q
+	w, group := types.LeadingGroup(d)
+	return int(w), int(group)
 }
 
 // limitScale returns the scale for a function's result: the proposed scale or the largest scale of the inputs,
@@ -183,8 +165,27 @@ func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
 	// Take the integer square root at twice the scale, with two guard digits.
 	scaled := quantize(d, 2*(scale+2), false)
 	out := &apd.Decimal{Exponent: -(scale + 2)}
-	out.Coeff.Sqrt(&scaled.Coeff)
+	integerSquareRoot(&out.Coeff, &scaled.Coeff)
 	return rescale(out, scale)
+}
+
+// integerSquareRoot sets root to the square root of n, rounded down. It starts Newton's method from the root of a
+// float, and so needs far fewer steps than big.Int.Sqrt.
+func integerSquareRoot(root, n *apd.BigInt) {
+	if n.Sign() == 0 {
+		root.SetInt64(0)
+		return
+	}
+	const floatBits = 52
+	var next apd.BigInt
+	shift := uint(max(n.BitLen()-floatBits+1, 0) / 2)
+	root.SetUint64(uint64(math.Sqrt(float64(next.Rsh(n, 2*shift).Uint64()))) + 2)
+	for root.Lsh(root, shift); ; root.Set(&next) {
+		next.Quo(n, root)
+		if next.Rsh(next.Add(&next, root), 1).Cmp(root) >= 0 {
+			return
+		}
+	}
 }
 
 func squareRootScale(d *apd.Decimal) int32 {

@@ -17,8 +17,8 @@ type Value struct {
 	Null  bool
 }
 
-// Procedure is a geometric operation. Its arguments are never NULL.
-type Procedure func(limiter limit.Limiter, args []Value) (Value, error)
+// Procedure is a geometric operation with one or two arguments, which are never NULL.
+type Procedure func(limiter limit.Limiter, args [2]Value) (Value, error)
 
 // argument decodes a value as an A, which is a shape, a float64 or an int.
 func argument[A any](v Value) A {
@@ -72,14 +72,14 @@ func result(c *arithmetic, v any) (Value, error) {
 }
 
 func of1[A any](f func(c *arithmetic, a A) any) Procedure {
-	return func(limiter limit.Limiter, args []Value) (Value, error) {
+	return func(limiter limit.Limiter, args [2]Value) (Value, error) {
 		c := &arithmetic{limiter: limiter}
 		return result(c, f(c, argument[A](args[0])))
 	}
 }
 
 func of2[A, B any](f func(c *arithmetic, a A, b B) any) Procedure {
-	return func(limiter limit.Limiter, args []Value) (Value, error) {
+	return func(limiter limit.Limiter, args [2]Value) (Value, error) {
 		c := &arithmetic{limiter: limiter}
 		return result(c, f(c, argument[A](args[0]), argument[B](args[1])))
 	}
@@ -87,8 +87,8 @@ func of2[A, B any](f func(c *arithmetic, a A, b B) any) Procedure {
 
 // swapped returns a procedure with its two arguments exchanged.
 func swapped(p Procedure) Procedure {
-	return func(limiter limit.Limiter, args []Value) (Value, error) {
-		return p(limiter, []Value{args[1], args[0]})
+	return func(limiter limit.Limiter, args [2]Value) (Value, error) {
+		return p(limiter, [2]Value{args[1], args[0]})
 	}
 }
 

@@ -53,26 +53,27 @@ func appendPoints(b []byte, points []Point) []byte {
 
 // encode returns a shape in PostgreSQL's binary form.
 func encode(s any) string {
+	b := make([]byte, 0, 128)
 	switch s := s.(type) {
 	case Point:
-		return string(appendFloats(nil, s.X, s.Y))
+		return string(appendFloats(b, s.X, s.Y))
 	case Segment:
-		return string(appendFloats(nil, s[0].X, s[0].Y, s[1].X, s[1].Y))
+		return string(appendFloats(b, s[0].X, s[0].Y, s[1].X, s[1].Y))
 	case Line:
-		return string(appendFloats(nil, s.A, s.B, s.C))
+		return string(appendFloats(b, s.A, s.B, s.C))
 	case Box:
-		return string(appendFloats(nil, s.High.X, s.High.Y, s.Low.X, s.Low.Y))
+		return string(appendFloats(b, s.High.X, s.High.Y, s.Low.X, s.Low.Y))
 	case Path:
 		closed := byte(0)
 		if s.Closed {
 			closed = 1
 		}
-		return string(appendPoints([]byte{closed}, s.Points))
+		return string(appendPoints(append(b, closed), s.Points))
 	case Polygon:
-		return string(appendPoints(nil, s))
+		return string(appendPoints(b, s))
 	}
 	c := s.(Circle)
-	return string(appendFloats(nil, c.Center.X, c.Center.Y, c.Radius))
+	return string(appendFloats(b, c.Center.X, c.Center.Y, c.Radius))
 }
 
 // floatAt returns the nth float of a shape.
@@ -80,11 +81,7 @@ func floatAt(s string, n int) float64 {
 	if len(s) < 8*n+8 {
 		return 0
 	}
-	v := uint64(0)
-	for i := range 8 {
-		v = v<<8 | uint64(s[8*n+i])
-	}
-	return math.Float64frombits(v)
+	return math.Float64frombits(binary.BigEndian.Uint64([]byte(s[8*n : 8*n+8])))
 }
 
 func pointAt(s string, n int) Point { return Point{floatAt(s, 2*n), floatAt(s, 2*n+1)} }

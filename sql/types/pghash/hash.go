@@ -167,15 +167,15 @@ func (seed Seed) numeric(d *apd.Decimal) uint64 {
 		return uint64(seed) - 1
 	}
 	padding := (int(d.Exponent)%4 + 4) % 4
-	text := d.Coeff.String() + "000"[:padding]
-	text = "000"[:(4-len(text)%4)%4] + text
+	text := append(d.Coeff.Append(append(make([]byte, 0, 64), "000"...), 10), "000"[:padding]...)
+	text = text[len(text)%4:]
 	weight := len(text)/4 - 1 + (int(d.Exponent)-padding)/4
-	for strings.HasSuffix(text, "0000") {
+	for string(text[len(text)-4:]) == "0000" {
 		text = text[:len(text)-4]
 	}
-	var digits []byte
-	for ; text != ""; text = text[4:] {
-		digit, _ := strconv.Atoi(text[:4])
+	digits := make([]byte, 0, 32)
+	for ; len(text) > 0; text = text[4:] {
+		digit, _ := strconv.Atoi(string(text[:4]))
 		digits = binary.LittleEndian.AppendUint16(digits, uint16(digit))
 	}
 	return seed.bytes(digits) ^ uint64(int64(weight))

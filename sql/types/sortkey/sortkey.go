@@ -102,10 +102,18 @@ func (r *Rules) Compare(statement Interrupter, a, b string) int {
 	if max(len(a), len(b)) > shortBytes {
 		return r.compareLong(statement, w, a, b)
 	}
-	w.key = r.appendKey(w.key[:0], w, a)
-	n := len(w.key)
-	w.key = r.appendKey(w.key, w, b)
-	return slices.Compare(w.key[:n], w.key[n:])
+	return bytes.Compare(w.operands[0].keyOf(r, w, a), w.operands[1].keyOf(r, w, b))
+}
+
+// An operand remembers the last string on one side of a comparison with its key, because it is often repeated: it may
+// be a constant, the pivot of a sort or the maximum so far.
+type operand struct{ text, key []byte }
+
+func (o *operand) keyOf(r *Rules, w *worker, s string) []byte {
+	if o.key == nil || string(o.text) != s {
+		o.text, o.key = append(o.text[:0], s...), r.appendKey(o.key[:0], w, s)
+	}
+	return o.key
 }
 
 // compareASCIIPrefixes compares the primary weights of the ASCII characters with which two strings begin. It returns 0

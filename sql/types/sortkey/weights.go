@@ -33,6 +33,7 @@ type worker struct {
 	buffer        collate.Buffer
 	levels, spare levels
 	key           []byte
+	operands      [2]operand
 	ends          map[string]bool // the results of endsWeights
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -73,7 +74,7 @@ func parseHeadlineOptions(text string) (*headlineOptions, error) {
 func splitOptions(text string) ([][2]string, error) {
 	var pairs [][2]string
 	rest := text
-	invalid := pgerror.Newf(pgerror.Syntax, "invalid parameter list format: \"%s\"", text)
+	invalid := func() error { return pgerror.Newf(pgerror.Syntax, "invalid parameter list format: \"%s\"", text) }
 	for {
 		if rest = strings.TrimLeft(rest, ", \t\n\v\f\r"); rest == "" {
 			return pairs, nil
@@ -83,10 +84,10 @@ func splitOptions(text string) ([][2]string, error) {
 		if len(name) > 1 && name[0] == '"' && name[len(name)-1] == '"' {
 			name = name[1 : len(name)-1]
 		} else if strings.ContainsAny(name, " \t\n\v\f\r") {
-			return nil, invalid
+			return nil, invalid()
 		}
 		if value = strings.TrimLeft(value, " \t\n\v\f\r"); !ok || value == "" {
-			return nil, invalid
+			return nil, invalid()
 		}
 		if strings.HasPrefix(value, "E'") {
 			value = value[1:]
@@ -112,7 +113,7 @@ func splitOptions(text string) ([][2]string, error) {
 			b.WriteByte(value[end])
 		}
 		if end >= len(value) {
-			return nil, invalid
+			return nil, invalid()
 		}
 		pairs, rest = append(pairs, [2]string{name, b.String()}), value[end+1:]
 	}
@@ -139,11 +140,16 @@ func (t *headlineToken) countsAsWord() bool {
 
 func (t *headlineToken) isFound() bool { return t.word != nil && !t.repeated }
 
+const tokenBytes = 128
+
 type headline struct {
 	limiter limit.Limiter
 	*headlineOptions
 	tokens []headlineToken
 	query  Query
+	// termBytes is the memory that has been reserved, and err the reason why terms has given up.
+	termBytes int64
+	err       error
 }
 
 // CheckHeadlineOptions returns the error that Headline would return for some options.
@@ -163,6 +169,7 @@ func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, opt
 	if err := h.read(c, text); err != nil {
 		return "", err
 	}
+	h.termBytes = tokenBytes * int64(len(h.tokens))
 	switch {
 	case len(h.tokens) == 0:
 	case o.maxFragments > 0:
@@ -173,7 +180,7 @@ func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, opt
 		h.choose(h.best())
 	}
 	// The selection is incomplete if the statement was canceled.
-	if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(h.markupBytes())); err != nil {
+	if err := cmp.Or(h.err, limiter.Interrupted(), limiter.Reserve(h.markupBytes())); err != nil {
 		return "", err
 	}
 	return h.String(), nil
@@ -190,7 +197,6 @@ func (h *headline) markupBytes() (bytes int64) {
 }
 
 func (h *headline) read(c *Configuration, text string) error {
-	const tokenBytes = 128
 	words := h.query.words(nil)
 	z := NewTokenizer(text)
 	at := 0
@@ -227,38 +233,98 @@ func (h *headline) read(c *Configuration, text string) error {
 	return nil
 }
 
-// nextFound returns the index of the first token at or after i that matches a query word, or -1.
-func (h *headline) nextFound(i int) int {
-	for ; i < len(h.tokens); i++ {
-		if h.tokens[i].word != nil {
-			return i
+// lookupIn returns a lookup in some of the tokens that match query words.
+func (h *headline) lookupIn(found []int) lookup {
+	return func(word *Node, wanted bool) (result answer, at []int) {
+		for _, i := range found {
+			if t := &h.tokens[i]; t.word == word {
+				result, at = yes, append(at, t.at)
+				if !wanted {
+					break
+				}
+			}
 		}
+		if h.limiter.Interrupted() != nil {
+			return no, nil
+		}
+		return result, slices.Compact(at)
 	}
-	return -1
 }
 
-// cover returns the first cover that starts at or after the token from. A cover is a span of tokens that satisfies the
-// query on its own. Spans far longer than MaxWords are not considered. ok is false if there is no cover or the
-// statement is canceled.
-func (h *headline) cover(from int) (first, last int, ok bool) {
-	if h.query == nil {
-		return 0, 0, false
+// terms returns the positions of some terms, all of which a span must have in order to satisfy a query. ok is false if
+// the document does not satisfy it.
+func (h *headline) terms(n *Node, find lookup) (terms []positionSet, ok bool) {
+	switch n.Operator {
+	case Not:
+		_, ok := h.terms(n.Right, find)
+		return nil, !ok
+	case NoOperator, Phrase:
+		found, p := n.phrase(find)
+		if found != yes || p.except {
+			return nil, found == yes
+		}
+		return []positionSet{p}, true
 	}
-	longest := max(h.maxWords*10, 100) * max(h.maxFragments, 1)
-	for first = h.nextFound(from); first >= 0; first = h.nextFound(first + 1) {
-		w := window{places: make(map[*Node][]int)}
-		for last = first; last >= 0 && last-first < longest; last = h.nextFound(last + 1) {
-			if h.limiter.Interrupted() != nil {
-				return 0, 0, false
+	left, inLeft := h.terms(n.Left, find)
+	right, inRight := h.terms(n.Right, find)
+	switch {
+	case n.Operator == And && !(inLeft && inRight):
+		return nil, false
+	case n.Operator == And || left == nil || right == nil:
+		return append(left, right...), inLeft || inRight
+	}
+	// (a & b) | c is (a | c) & (b | c).
+	for _, l := range left {
+		for _, r := range right {
+			either := combine(l, r, 0, 0, true)
+			either.width = max(l.width, r.width)
+			h.termBytes += int64(16 * (len(either.at) + 8))
+			h.err = cmp.Or(h.err, h.limiter.Interrupted(), h.limiter.Reserve(h.termBytes))
+			if h.err != nil {
+				return nil, false
 			}
-			t := &h.tokens[last]
-			w.add(occurrence{position: NewPosition(t.at, 0), words: []*Node{t.word}})
-			if h.query.matches(w.lookup) == yes {
-				return first, last, true
-			}
+			terms = append(terms, either)
 		}
 	}
-	return 0, 0, false
+	return terms, true
+}
+
+// covers yields the first and last token of each cover, which is a shortest span that satisfies the query on its own.
+// It ends early if the statement is canceled.
+func (h *headline) covers(yield func(first, last int) bool) {
+	if h.query == nil {
+		return
+	}
+	var found []int
+	for i := range h.tokens {
+		if h.tokens[i].word != nil {
+			found = append(found, i)
+		}
+	}
+	terms, _ := h.terms(h.query, h.lookupIn(found))
+	foundFrom := func(position int) int {
+		return sort.Search(len(found), func(i int) bool { return h.tokens[found[i]].at >= position })
+	}
+	for begin := 0; len(terms) > 0 && h.limiter.Interrupted() == nil; begin++ {
+		// The span ends when each term has occurred, and begins as late as that allows.
+		end, latest := 0, math.MaxInt
+		for _, term := range terms {
+			i, _ := slices.BinarySearch(term.at, begin)
+			if i == len(term.at) {
+				return
+			}
+			end = max(end, term.at[i])
+		}
+		for _, term := range terms {
+			i, _ := slices.BinarySearch(term.at, end+term.width+1)
+			latest = min(latest, term.at[i-1]-term.width)
+		}
+		begin = max(begin, latest)
+		span := found[foundFrom(min(begin, end+1)):foundFrom(end+1)]
+		if len(span) > 0 && h.query.matches(h.lookupIn(span)) == yes && !yield(span[0], span[len(span)-1]) {
+			return
+		}
+	}
 }
 
 // isBadEnd reports whether token i is a poor place for an excerpt to begin or end, for example a number, a blank or a
@@ -292,12 +358,7 @@ func (n *wordCount) add(t *headlineToken, by int) {
 // cover, the excerpt is the beginning of the document.
 func (h *headline) best() (first, last int) {
 	bestFound, bestCovers := -1, false
-	for from := 0; ; {
-		begin, end, ok := h.cover(from)
-		if !ok {
-			break
-		}
-		from = begin + 1
+	for begin, end := range h.covers {
 		a, b, n := h.around(begin, end)
 		covers := a <= begin && b >= end
 		if covers && !bestCovers ||
@@ -376,12 +437,7 @@ type fragment struct {
 // words at most, which begin and end with a query word.
 func (h *headline) fragments() []fragment {
 	var all []fragment
-	for from := 0; ; from++ {
-		begin, end, ok := h.cover(from)
-		if !ok {
-			return all
-		}
-		from = begin
+	for begin, end := range h.covers {
 		for next := begin; next <= end; {
 			f := fragment{first: next, last: end}
 			for f.first < end && !h.tokens[f.first].isFound() {
@@ -402,6 +458,7 @@ func (h *headline) fragments() []fragment {
 			next = f.last + 1
 		}
 	}
+	return all
 }
 
 // chooseFragments selects the fragments with the most query words.

@@ -59,7 +59,12 @@ func errDistance() error {
 
 // newNode returns an operator node, or 54001 if operators are nested too deeply.
 func newNode(operator Operator, left, right *Node, distance int) (*Node, error) {
-	n := &Node{Operator: operator, Left: left, Right: right, Distance: distance, depth: right.depth + 1}
+	return new(Node).join(operator, left, right, distance)
+}
+
+// join is newNode for a node that has been allocated.
+func (n *Node) join(operator Operator, left, right *Node, distance int) (*Node, error) {
+	*n = Node{Operator: operator, Left: left, Right: right, Distance: distance, depth: right.depth + 1}
 	if left != nil {
 		n.depth = max(n.depth, left.depth+1)
 	}
@@ -175,7 +180,7 @@ const (
 // Encode returns the query in PostgreSQL's binary form, in which each operator precedes its right and then its left
 // operand.
 func (n *Node) Encode() string {
-	return string(n.encode(binary.BigEndian.AppendUint32(nil, uint32(n.Nodes()))))
+	return string(n.encode(binary.BigEndian.AppendUint32(make([]byte, 0, 64), uint32(n.Nodes()))))
 }
 
 func (n *Node) encode(b []byte) []byte {
@@ -218,6 +223,7 @@ func ReadQuery(s string) (Query, error) {
 	if count == 0 && r.rest == "" {
 		return nil, nil
 	}
+	r.spare = make([]Node, min(count, 16))
 	q, err := r.node(0)
 	if err == nil && (r.rest != "" || r.nodes != count) {
 		err = malformedQuery("extra nodes")
@@ -231,6 +237,15 @@ func ReadQuery(s string) (Query, error) {
 type queryReader struct {
 	rest  string
 	nodes uint32
+	spare []Node // saves allocations for the first nodes
+}
+
+func (r *queryReader) allocate() (n *Node) {
+	if len(r.spare) == 0 {
+		return new(Node)
+	}
+	n, r.spare = &r.spare[0], r.spare[1:]
+	return n
 }
 
 func (r *queryReader) node(depth int) (*Node, error) {
@@ -256,7 +271,8 @@ func (r *queryReader) node(depth int) (*Node, error) {
 		case end-1 > maxWord+1:
 			return nil, malformedQuery("operand too long")
 		}
-		n := &Node{Word: r.rest[1:end], Weights: detail, Prefix: r.rest[0] != 0}
+		n := r.allocate()
+		n.Word, n.Weights, n.Prefix = r.rest[1:end], detail, r.rest[0] != 0
 		r.rest = r.rest[end+1:]
 		return n, nil
 	case operatorWire:
@@ -287,7 +303,7 @@ func (r *queryReader) operator(operator Operator, depth int) (*Node, error) {
 			return nil, err
 		}
 	}
-	return newNode(operator, left, right, distance)
+	return r.allocate().join(operator, left, right, distance)
 }
 
 // simplify removes the stop word placeholders from a query, and widens phrase distances to make up for them. For

@@ -2,6 +2,7 @@ package textsearch
 
 import (
 	"cmp"
+	"encoding/binary"
 	"hash/crc32"
 	"slices"
 	"strings"
@@ -9,36 +10,39 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// SortKey returns a key whose bytewise order is PostgreSQL's order of queries, in which shorter ones come first.
-func (n *Node) SortKey() string {
-	if n == nil {
+// QuerySortKey returns a key for an encoded query. The bytewise order of the keys is PostgreSQL's order of queries, in
+// which shorter ones come first.
+func QuerySortKey(encoded string) string {
+	if len(encoded) <= 4 {
 		return ""
 	}
-	size := 0
-	for _, word := range n.words(nil) {
-		size += len(word.Word) + 1
-	}
-	b := appendBigEndian(nil, uint32(n.Nodes()))
-	return string(n.sortKey(appendBigEndian(b, uint32(size))))
+	key := append(make([]byte, 0, 128), encoded[:4]...) // the number of nodes
+	key, _, size := appendSortKey(append(key, 0, 0, 0, 0), encoded[4:])
+	binary.BigEndian.PutUint32(key[4:], uint32(size))
+	return string(key)
 }
 
-func appendBigEndian(b []byte, v uint32) []byte {
-	return append(b, byte(v>>24), byte(v>>16), byte(v>>8), byte(v))
-}
-
-func (n *Node) sortKey(b []byte) []byte {
-	if n.Operator == NoOperator {
-		b = appendBigEndian(append(b, 1), ^(checksum(n.Word) ^ 1<<31))
-		return append(append(b, n.Word...), 0)
+// appendSortKey appends the key of the first node of s. It also returns the rest of s and the size of the words.
+func appendSortKey(key []byte, s string) (_ []byte, rest string, size int) {
+	if s[0] == wordWire {
+		word, rest, _ := strings.Cut(s[3:], "\x00")
+		key = binary.BigEndian.AppendUint32(append(key, 1), ^(checksum(word) ^ 1<<31))
+		return append(append(key, word...), 0), rest, len(word) + 1
 	}
-	b = n.Right.sortKey(append(b, 0, ^byte(n.Operator)))
-	if n.Left != nil {
-		b = n.Left.sortKey(b)
+	operator, operands := Operator(s[1]), s[2:]
+	if operator == Phrase {
+		operands = s[4:]
 	}
-	if n.Operator == Phrase {
-		b = append(b, ^byte(n.Distance>>8), ^byte(n.Distance))
+	key, rest, size = appendSortKey(append(key, 0, ^s[1]), operands)
+	if operator != Not {
+		var leftSize int
+		key, rest, leftSize = appendSortKey(key, rest)
+		size += leftSize
 	}
-	return b
+	if operator == Phrase {
+		key = append(key, ^s[2], ^s[3])
+	}
+	return key, rest, size
 }
 
 // checksum is PostgreSQL's legacy CRC-32, by which it orders the words of a query.
@@ -247,10 +251,10 @@ func without(operands, target []*flat) ([]*flat, bool) {
 // Contains reports whether every word of r occurs in q, ignoring operators.
 func Contains(q, r Query) bool {
 	words := make(map[string]bool)
-	for _, word := range q.words(nil) {
+	for _, word := range q.words(make([]*Node, 0, 8)) {
 		words[word.Word] = true
 	}
-	return !slices.ContainsFunc(r.words(nil), func(word *Node) bool { return !words[word.Word] })
+	return !slices.ContainsFunc(r.words(make([]*Node, 0, 8)), func(word *Node) bool { return !words[word.Word] })
 }
 
 // Sorted returns an equivalent query whose operands are in the canonical order that Rewrite gives them.

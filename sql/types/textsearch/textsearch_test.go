@@ -96,7 +96,7 @@ func FuzzQuery(f *testing.F) {
 	english := Configurations[4]
 	f.Fuzz(func(t *testing.T, text string) {
 		if q, err := ReadQuery(text); err == nil {
-			_ = q.String() + q.SortKey()
+			_ = q.String() + QuerySortKey(q.Encode())
 		}
 		if strings.IndexByte(text, 0) >= 0 {
 			return

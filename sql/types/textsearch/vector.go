@@ -40,7 +40,7 @@ type Vector []Lexeme
 // NewVector sorts lexemes and merges duplicates. It returns 54000 if the vector is too large.
 func NewVector(lexemes []Lexeme) (Vector, error) {
 	slices.SortStableFunc(lexemes, func(a, b Lexeme) int { return strings.Compare(a.Word, b.Word) })
-	var v Vector
+	v := make(Vector, 0, len(lexemes))
 	for _, l := range lexemes {
 		if n := len(v); n > 0 && v[n-1].Word == l.Word {
 			v[n-1].Positions = append(v[n-1].Positions, l.Positions...)
@@ -74,6 +74,9 @@ func (v Vector) textSize() int {
 
 // normalPositions sorts positions and removes duplicates, keeping the highest weight.
 func normalPositions(positions []Position) []Position {
+	if len(positions) <= 1 {
+		return positions
+	}
 	positions = slices.Clone(positions)
 	slices.SortFunc(positions, func(a, b Position) int {
 		if a.At() != b.At() {
@@ -192,7 +195,7 @@ func writeQuoted(b *strings.Builder, word string) {
 
 // SortKey returns a key whose bytewise order is PostgreSQL's order of vectors, in which shorter ones come first.
 func (v Vector) SortKey() string {
-	b := binary.BigEndian.AppendUint32(nil, uint32(8+4*len(v)+v.textSize()))
+	b := binary.BigEndian.AppendUint32(make([]byte, 0, 128), uint32(8+4*len(v)+v.textSize()))
 	b = binary.BigEndian.AppendUint32(b, uint32(len(v)))
 	for _, l := range v {
 		if len(l.Positions) > 0 {
@@ -283,7 +286,7 @@ func (v Vector) Concatenate(w Vector) (Vector, error) {
 			last = max(last, l.Positions[n-1].At())
 		}
 	}
-	lexemes := slices.Clone(v)
+	lexemes := append(make([]Lexeme, 0, len(v)+len(w)), v...)
 	for _, l := range w {
 		var positions []Position
 		if i, ok := v.find(l.Word); ok && len(l.Positions) > 0 {

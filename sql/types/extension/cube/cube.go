@@ -66,7 +66,8 @@ func greater(a, b float64) float64 {
 
 // build returns the cube whose coordinates in each dimension a function computes.
 func build(dimensions int, extent func(dimension int) (first, second float64)) Cube {
-	c := Cube{First: make([]float64, dimensions), Second: make([]float64, dimensions)}
+	both := make([]float64, 2*dimensions)
+	c := Cube{First: both[:dimensions:dimensions], Second: both[dimensions:]}
 	for i := range dimensions {
 		c.First[i], c.Second[i] = extent(i)
 	}
@@ -175,13 +176,15 @@ const pointFlag = 1 << 31
 
 // Encode returns the binary form: the number of dimensions with a flag for a point, and the one or two corners.
 func (c Cube) Encode() string {
-	header, coordinates := uint32(len(c.First)), slices.Concat(c.First, c.Second)
+	header, corners := uint32(len(c.First)), [][]float64{c.First, c.Second}
 	if c.IsPoint() {
-		header, coordinates = header|pointFlag, c.First
+		header, corners = header|pointFlag, corners[:1]
 	}
-	b := binary.BigEndian.AppendUint32(make([]byte, 0, 4+8*len(coordinates)), header)
-	for _, x := range coordinates {
-		b = binary.BigEndian.AppendUint64(b, math.Float64bits(x))
+	b := binary.BigEndian.AppendUint32(make([]byte, 0, 128), header)
+	for _, corner := range corners {
+		for _, x := range corner {
+			b = binary.BigEndian.AppendUint64(b, math.Float64bits(x))
+		}
 	}
 	return string(b)
 }
@@ -229,10 +232,10 @@ func TooManyDimensions(message string) *pgerror.Error {
 func SortKey(encoded string) string {
 	const negative, end, positive = 1, 2, 3
 	c := Decode(encoded)
-	var key []byte
-	for _, coordinate := range []func(int) float64{c.Low, c.High} {
+	key := make([]byte, 0, 128)
+	for _, bound := range [...]func(a, b float64) float64{smaller, greater} {
 		for i := range c.First {
-			switch x := coordinate(i); {
+			switch x := bound(c.First[i], c.Second[i]); {
 			case x < 0:
 				key = binary.BigEndian.AppendUint64(append(key, negative, byte(i)), ^math.Float64bits(x))
 			case x > 0:

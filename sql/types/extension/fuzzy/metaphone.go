@@ -43,16 +43,18 @@ func (w *word) in(offset int, letters string) bool {
 
 // has reports whether one of some strings, which are separated by commas, begins at an offset.
 func (w *word) has(offset int, alternatives string) bool {
-next:
-	for s := range strings.SplitSeq(alternatives, ",") {
-		for i := range len(s) {
-			if w.letter(offset+i) != s[i] {
-				continue next
-			}
+	matches, at := true, offset
+	for _, c := range []byte(alternatives) {
+		switch {
+		case c != ',':
+			matches, at = matches && w.letter(at) == c, at+1
+		case matches:
+			return true
+		default:
+			matches, at = true, offset
 		}
-		return true
 	}
-	return false
+	return matches
 }
 
 func (w *word) skipToLetter() {
@@ -110,7 +112,7 @@ func Metaphone(text string, length int) (string, error) {
 	w := newWord(text)
 	w.skipToLetter()
 	code, used := w.firstSound()
-	for w.at += used; w.at < len(text); w.at += used {
+	for w.at += used; w.at < len(text) && len(code) < length; w.at += used {
 		var sound string
 		sound, used = w.sound()
 		code += sound
@@ -145,6 +147,8 @@ func (w *word) sound() (string, int) {
 	case !w.isLetter(0), w.in(0, vowels), c == w.letter(-1) && c != 'C', w.has(-1, "MB,CK"),
 		w.in(0, "HWY") && !w.in(1, vowels), c == 'H' && w.in(-1, "CGPST"):
 		return "", 1
+	case !w.in(0, "CDGPQSTVXZ"):
+		return w.text[w.at : w.at+1], 1
 	case w.has(0, "CIA,SH"), w.has(0, "CH") && !w.has(2, "R") && !w.has(-1, "S"):
 		return "X", 2
 	case w.has(0, "CH"):

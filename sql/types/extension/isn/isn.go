@@ -5,8 +5,7 @@ package isn
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,7 +32,7 @@ type Number int64
 // Corrected marks a Number that was entered with a wrong check digit.
 const Corrected = 1
 
-func (n Number) digits() string { return fmt.Sprintf("%013d", uint64(n)>>1) }
+func (n Number) digits() string { return strconv.FormatUint(1e13+uint64(n)>>1, 10)[1:] }
 
 func kindOf(digits string) Kind {
 	switch {
@@ -83,12 +82,25 @@ func (k Kind) Check(n Number) error {
 	}
 }
 
-var (
-	separators = strings.NewReplacer("-", "", " ", "")
-	// syntax splits a number into its body, its check digit and the mark of a corrected number.
-	syntax  = regexp.MustCompile(`^(M\d{8}|\d{7}|\d{9}|\d{11,12})([\dX?])(!?)$`)
-	tooLong = regexp.MustCompile(`^\d{14}`)
-)
+var separators = strings.NewReplacer("-", "", " ", "")
+
+// splitNumber returns the body of a number without separators and mark, and its check digit. body is "" if the syntax
+// is wrong.
+func splitNumber(text string) (body, check string) {
+	if text == "" {
+		return "", ""
+	}
+	body, check = text[:len(text)-1], text[len(text)-1:]
+	digits, isISMN := strings.CutPrefix(body, "M")
+	n := len(digits)
+	hasLength := isISMN && n == 8 || !isISMN && slices.Contains([]int{7, 9, 11, 12}, n)
+	if !hasLength || leadingDigits(digits) < n || !strings.Contains("0123456789X?", check) {
+		return "", ""
+	}
+	return body, check
+}
+
+func leadingDigits(text string) int { return len(text) - len(strings.TrimLeft(text, "0123456789")) }
 
 // expand returns the notation of a number without its check digit, the first 12 digits of its EAN-13, and the check
 // digit that it must have in that notation.
@@ -122,20 +134,20 @@ func endsWell(text, body, check string) bool {
 // Parse reads a number in its long or short notation. "?" stands for the right check digit. A wrong one is corrected
 // if "!" follows it or weak returns true. The errors are 22003 for too many digits, and otherwise 22P02.
 func (k Kind) Parse(text string, weak func() bool) (Number, error) {
-	compact := strings.ToUpper(separators.Replace(text))
-	parts := syntax.FindStringSubmatch(compact)
+	compact, marked := strings.CutSuffix(strings.ToUpper(separators.Replace(text)), "!")
+	body, given := splitNumber(compact)
 	switch {
-	case tooLong.MatchString(compact):
+	case leadingDigits(compact) > 13:
 		return 0, pgerror.Newf(pgerror.NumericValueOutOfRange, "value \"%s\" is out of range for %s type", text, k)
-	case parts == nil || !endsWell(text, parts[1], parts[2]):
+	case body == "" || !endsWell(text, body, given):
 		return 0, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for %s number: \"%s\"", k, text)
 	}
-	actual, digits, check := expand(parts[1])
+	actual, digits, check := expand(body)
 	if actual == EAN13 && k != EAN13 {
 		actual = kindOf(digits)
 	}
 	value, _ := strconv.ParseInt(digits+checkModulo10(digits), 10, 64)
-	switch given, marked := parts[2], parts[3] != ""; {
+	switch {
 	case actual != k:
 		return 0, cannotCast(actual, k, text)
 	case given == "?" || given == check && !marked:
