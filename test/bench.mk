@@ -52,6 +52,10 @@ bench.streams: deps build ## measure the cost and the delay of changefeeds and l
 bench.expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -expressions
 
+bench.functions: deps build ## compare the cost of every function and cast and write docs/benchmarks/functions.md
+	CAIRN_TIER=long CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 ./test/sql/answers -run TestRecordCosts \
+	  -costs $(CURDIR)/docs/benchmarks/functions.md
+
 bench.routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -routines
 

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // tick is the unit of the CPU times in /proc.
@@ -103,15 +105,14 @@ func CPU(pid int) (time.Duration, error) {
 	return total, err
 }
 
-// OwnCPU is like CPU but excludes descendants. It reads a single file, whereas CPU scans every process on the machine
-// and would disturb a measurement if called often.
+// OwnCPU is like CPU but excludes descendants, and has the resolution of the scheduler. It makes a single system call,
+// whereas CPU scans every process on the machine and would disturb a measurement if called often.
 func OwnCPU(pid int) (time.Duration, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, err
-	}
-	p, err := parse(stat)
-	return p.own, err
+	// This is the ID that clock_getcpuclockid(3) returns on Linux.
+	clock := int32(^pid<<3 | 2)
+	var used unix.Timespec
+	err := unix.ClockGettime(clock, &used)
+	return time.Duration(used.Nano()), err
 }
 
 // Memory returns the resident memory of a process and its descendants in bytes. Shared pages are counted once.

@@ -47,6 +47,8 @@ const null = "␀"
 type comparison struct {
 	t               *testing.T
 	postgres, cairn *pgconn.PgConn
+	node            *cluster.Node
+	only            *regexp.Regexp
 	queries, calls  int
 	current         string // the query that is being compared
 }
@@ -63,7 +65,7 @@ func inLocales(t *testing.T, locales []string, test func(c *comparison, isFirst 
 	for i, locale := range locales {
 		name := fmt.Sprint(strings.ToLower(t.Name()), i)
 		t.Run(strings.Split(locale, "'")[1], func(t *testing.T) {
-			c := &comparison{t: t}
+			c := &comparison{t: t, node: node, only: regexp.MustCompile(*only)}
 			c.postgres = c.openDatabase(oracle.StartPostgres(t), name, locale)
 			c.cairn = c.openDatabase(node.URL(), name, locale)
 			c.execute(setup)
@@ -181,7 +183,7 @@ func (c *comparison) compare(query string, n int, domains ...[]string) {
 
 // compareOn is like compare for given lists of arguments.
 func (c *comparison) compareOn(query string, lists [][]string) {
-	if !regexp.MustCompile(*only).MatchString(query) {
+	if !c.only.MatchString(query) {
 		return
 	}
 	c.queries++

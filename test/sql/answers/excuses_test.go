@@ -24,11 +24,11 @@ var excuses = append(extensionExcuses, []excuse{
 	{call: regexp.MustCompile(`(sin|cos|tan|cot|exp|ln|log|pow|erf|cbrt|\^|\|\|/).*float8`), agree: near},
 	{call: regexp.MustCompile(`polygon.*circle|circle.*polygon`), agree: near},
 	// Which of two equal bounds survives is unspecified.
-	{call: regexp.MustCompile(`(_union|_merge|\+).*num(multi)?range`), agree: near},
+	{call: regexp.MustCompile(`(_union|_merge|_agg|\+).*num(multi)?range`), agree: near},
 	// Only the sign is specified.
 	{call: regexp.MustCompile(`_cmp\(`), agree: func(want, got string) bool { return signOf(want) == signOf(got) }},
 	// The GNU C library has no weights for Hangul outside the Korean locale, whereas others do.
-	{call: regexp.MustCompile(`( [<>]=? |(lt|le|gt|ge|cmp|larger|smaller|bucket)\()(?s:.*)한`)},
+	{call: regexp.MustCompile(`( [<>]=? |(lt|le|gt|ge|cmp|larger|smaller|bucket|min|max)\()(?s:.*)한`)},
 	// These overflow a signed integer in C.
 	{call: regexp.MustCompile(`(levenshtein|index\(|subpath|"right")(?s:.*)214748364[78]`)},
 	{call: regexp.MustCompile(`"time(tz)?".*2562047788:00|to_char.*214748364. (mons|days)`)},
@@ -52,6 +52,8 @@ var excuses = append(extensionExcuses, []excuse{
 // extensions has, by PostgreSQL's SQLSTATE, the calls that Cairn accepts on purpose. Each is documented in
 // docs/reference/differences.md.
 var extensions = map[string]*regexp.Regexp{
+	"22003": regexp.MustCompile(`^SELECT avg\(.*"float8".*1\.7e308`),
+	"22008": regexp.MustCompile(`^SELECT (sum|avg)\(.*"interval".*infinity`),
 	"42P22": regexp.MustCompile(`-- name COLLATE`),
 	"42883": regexp.MustCompile(`^SELECT convert\(`),
 	"42P01": regexp.MustCompile(`^SELECT regclass\(.*\t\d+$`),

@@ -57,3 +57,43 @@ func TestTimeFormats(t *testing.T) {
 		}
 	})
 }
+
+// TestHeadlines compares the excerpts for queries of two operators in documents that repeat a few words.
+func TestHeadlines(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		phrases := split("¦cat ¦dog. ¦cat dog ¦the rat, ¦rat cat cat ¦and then a very long way off ¦dog-rat 12 ")
+		operands, operators := split("cat¦dog¦rat¦!dog¦ca:*¦(rat <-> cat)¦cow"), split("&¦|¦<->¦<2>")
+		options := split("¦MaxWords=4, MinWords=1¦MaxWords=7, MinWords=5¦MaxFragments=2, MaxWords=3, MinWords=1")
+		c.compare(`SELECT ts_headline(concat($1::text, $2::text, $3::text, $4::text, $5::text),
+			to_tsquery(concat($6::text, $7::text, $8::text, $9::text, $10::text)), $11)`, 100**most,
+			phrases, phrases, phrases, phrases, phrases, operands, operators, operands, operators, operands, options)
+	})
+}
+
+// TestModifiers applies each precision to the values of the types that have one.
+func TestModifiers(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		largest := map[string][]string{
+			"interval":  split("2562047788:00:54.775807¦-2562047788:00:54.775807¦2562047788:00:54.4"),
+			"timestamp": split("294276-12-31 23:59:59.4¦1999-12-31 23:59:59.5"),
+		}
+		for _, name := range strings.Fields("time timetz timestamp timestamptz interval numeric") {
+			for _, precision := range split("0¦1¦2¦5¦6") {
+				c.compare("SELECT $1::"+name+"::"+name+"("+precision+")", *most, append(largest[name], values[name]...))
+			}
+		}
+	})
+}
+
+// TestLargeFloats prints the floats whose shortest form can lie halfway to a neighbor.
+func TestLargeFloats(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for _, query := range []string{
+			"SELECT 2 ^ i, (2 ^ i)::float4 FROM generate_series(20, 90) i",
+			"SELECT (i || 'e' || e)::float4 FROM generate_series(1, 9999999, 7919) i, generate_series(0, 12) e",
+			"SELECT (i || 'e' || e)::float8 FROM generate_series(1, 1e16, 7919000000003) i, generate_series(0, 12) e",
+		} {
+			c.compare(query+" ORDER BY 1", 1)
+		}
+	})
+}

@@ -87,12 +87,23 @@ var locales = []string{
 	" TEMPLATE template0 LOCALE 'C.UTF-8' LOCALE_PROVIDER builtin",
 }
 
-// withParameters fills a template of callsQuery.
-func withParameters(template string, types []string) string {
-	for i, name := range types {
-		template = strings.Replace(template, "§", fmt.Sprintf("$%d::%q", i+1, name), 1)
+var columns = strings.Fields("a b c d e f g h")
+
+// filled returns a template of callsQuery with its first arguments.
+func filled(template string, arguments []string) string {
+	for _, argument := range arguments {
+		template = strings.Replace(template, "§", argument, 1)
 	}
 	return template
+}
+
+// withParameters fills a template with parameters of the given types.
+func withParameters(template string, types []string) string {
+	var parameters []string
+	for i, name := range types {
+		parameters = append(parameters, fmt.Sprintf("$%d::%q", i+1, name))
+	}
+	return filled(template, parameters)
 }
 
 // rowsOf returns the query for an expression, which may return a set.
@@ -106,6 +117,30 @@ func TestFunctions(t *testing.T) {
 				if isFirst || slices.ContainsFunc(types, localized.MatchString) {
 					c.compare(rowsOf(withParameters(call[0], types)), *most, domainsOf(call[1], types)...)
 				}
+			}
+		}
+	})
+}
+
+// aggregatesQuery is like callsQuery for the aggregates that need no WITHIN GROUP.
+const aggregatesQuery = `
+	SELECT quote_ident(proname) || '(' || repeat('§, ', pronargs - 1) || '§)', proname::text,
+		(SELECT string_agg(typname, ' ' ORDER BY n)
+		FROM unnest(proargtypes::oid[]) WITH ORDINALITY a (type, n) JOIN pg_type t ON t.oid = type)
+	FROM pg_proc JOIN pg_aggregate ON aggfnoid = oid WHERE aggkind = 'n' AND pronargs > 0 ORDER BY 2, 3`
+
+// TestAggregates gives each aggregate three rows, in a group and in a moving frame.
+func TestAggregates(t *testing.T) {
+	tier.Long(t)
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for _, call := range c.rows(c.postgres, aggregatesQuery) {
+			for _, types := range concrete(call[2]) {
+				arguments := strings.Repeat(", §", len(types))
+				rows := withParameters(fmt.Sprintf("(1%s), (2%[1]s), (3%[1]s)", arguments), slices.Repeat(types, 3))
+				from := " FROM (VALUES " + rows + ") v (i, " + strings.Join(columns[:len(types)], ", ") + ")"
+				aggregate, domains := filled(call[0], columns), slices.Repeat(domainsOf(call[1], types), 3)
+				c.compare("SELECT "+aggregate+from, 2**most, domains...)
+				c.compare("SELECT "+aggregate+" OVER (ORDER BY i ROWS 1 PRECEDING)"+from, *most, domains...)
 			}
 		}
 	})

@@ -22,7 +22,8 @@ const (
 	moments = days + "¦2024-03-10 02:30¦2024-11-03 01:30¦2023-07-31 23:59:59.999999¦1883-11-18 12:00:00.5¦" +
 		"4714-11-25 BC¦294276-12-30 12:00"
 	documents = `null¦1¦-1.50¦1e2¦true¦"a"¦"É\n"¦"12"¦"2024-03-10 02:30:00"¦[]¦{}¦[1, "a", null, [2]]¦["a", "B"]¦` +
-		`{"a": 1, "b": null}¦{"b": {"a": [1, 2.5]}, "a": "Fat rats", "a": "x"}¦[{"a": 1}, {"a": null}]`
+		`{"a": 1, "b": null}¦{"b": {"a": [1, 2.5]}, "a": "Fat rats", "a": "x"}¦[{"a": 1}, {"a": null}]¦` +
+		`"all"¦["key", "string"]¦{"a": {"a": [[{"a": {"b": [1], "é\"": 2}}]]}}`
 	productNumbers = "978-0-393-04002-9¦0-393-04002-X¦1436-4522¦M-1234-5678-5¦220356483481¦" +
 		"979-10-90636-07-1¦0-11-000322-1!"
 )
@@ -62,7 +63,7 @@ var values = map[string][]string{
 	"jsonpath": split(`$¦$.a¦strict $.a¦$[*]¦$[last]¦$[0 to 1]¦$.**¦$.*¦-$[*]¦$ / 3¦$ == 1¦$[*] ? (@ > "B")¦` +
 		`$a¦$.size()¦$.type()¦$.double()¦$.floor()¦$.string()¦$.integer()¦$.boolean()¦$.decimal(3, 1)¦$.datetime()¦` +
 		`$.date()¦$.timestamp_tz()¦$ like_regex "^\\w"¦$ like_regex "é" flag "i"¦$ starts with "a"¦` +
-		`exists($.b)¦$.keyvalue().key`),
+		`exists($.b)¦$.keyvalue().key¦$.a.a[*][*].a.b¦$.* ? (@ == $.a || @ != $.a)`),
 	"xml":       split(`<a/>¦text¦<a b="1">x&amp;<b>é</b></a>¦<?xml version="1.0"?><a/>`),
 	"tsvector":  split("¦a¦a:1 b:2¦a:1A,3 b:2B fat:5 rat:6C¦ab é:16383"),
 	"tsquery":   split("¦a¦!a¦a & b¦a | !b¦a <-> b¦a:*A¦fat <2> !rat¦(a | fat) <-> (b & !c)"),
