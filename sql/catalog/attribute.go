@@ -2,17 +2,22 @@ package catalog
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 )
 
 // AttributeNumber returns the number by which clients know a column: pg_attribute.attnum. Dropped columns keep their
-// numbers. Hidden columns have none, so the result is 0 for them and they leave no gaps.
+// numbers. Hidden columns have none, so the result is 0 for them and they leave no gaps. The numbers follow the
+// order of SELECT *, on which clients such as pg_dump rely, so FIRST and AFTER in MySQL's dialect change them.
 func (t *Table) AttributeNumber(id ColumnID) int {
 	if id.IsSystem() {
 		return -1 - systemColumnIndex(id)
 	}
 	if t.Columns[id-1].Hidden {
 		return 0
+	}
+	if t.Order != nil {
+		return 1 + slices.IndexFunc(t.Attributes(), func(c *Column) bool { return c.ID == id })
 	}
 	number := 0
 	for i := range t.Columns[:id] {
@@ -40,7 +45,7 @@ func (t *Table) Attributes() []*Column {
 			columns = append(columns, c)
 		}
 	}
-	return columns
+	return t.inOrder(columns)
 }
 
 // DroppedColumnName returns the name that pg_attribute shows for a dropped column.

@@ -108,7 +108,7 @@ func namedParts(d Descriptor) map[string]string {
 	switch d := d.(type) {
 	case *Table:
 		for _, c := range d.VisibleColumns() {
-			add("column", d.AttributeNumber(c.ID), c.Name)
+			add("column", c.ID, c.Name)
 		}
 		for _, ix := range d.PublicIndexes() {
 			add("index", ix.OID, ix.Name)

@@ -316,5 +316,5 @@ func (f *Function) Source() (Language, string) {
 	if f.Form == AggregateForm {
 		return LanguageInternal, "aggregate_dummy"
 	}
-	return f.Language, f.Body
+	return f.Language, f.ShownBody()
 }

@@ -28,14 +28,6 @@ func (c *Column) Declare(d *ColumnDialect) {
 	}
 }
 
-// ShownOptions returns the column's pg_attribute.attoptions. They include its Dialect, for pg_dump.
-func (c *Column) ShownOptions() []string {
-	if c.Dialect == nil || c.Dialect.Type.Name == "" || c.Dropped {
-		return c.Options
-	}
-	return append(slices.Clip(c.Options), c.Dialect.Option())
-}
-
 // DefaultCollation returns the value of mysqltypes.CollationParameter, or else MySQL's default. Tables of PostgreSQL's
 // dialect and of release 0.1.0 have none.
 func (t *Table) DefaultCollation() (name string, isRecorded bool) {

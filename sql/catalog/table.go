@@ -346,18 +346,22 @@ type Table struct {
 	Columns  []Column `json:"columns"` // ordered by ID, including dropped columns
 	// Primary is the index that holds the rows. If the table has no PRIMARY KEY
 	// its key is the hidden column rowid and Primary.Primary is false.
-	Primary        Index                  `json:"primary"`
-	Indexes        []Index                `json:"indexes,omitempty"` // the secondary indexes, in any State
-	Checks         []Check                `json:"checks,omitempty"`
-	ForeignKeys    []ForeignKey           `json:"foreignKeys,omitempty"`
-	ReferencedBy   []ForeignKey           `json:"referencedBy,omitempty"`
-	Statistics     []StatisticsObject     `json:"statistics,omitempty"`
-	NextColumn     ColumnID               `json:"nextColumn"`
-	NextIndex      IndexID                `json:"nextIndex"`
-	OnCommit       OnCommit               `json:"onCommit,omitempty"`
+	Primary      Index              `json:"primary"`
+	Indexes      []Index            `json:"indexes,omitempty"` // the secondary indexes, in any State
+	Checks       []Check            `json:"checks,omitempty"`
+	ForeignKeys  []ForeignKey       `json:"foreignKeys,omitempty"`
+	ReferencedBy []ForeignKey       `json:"referencedBy,omitempty"`
+	Statistics   []StatisticsObject `json:"statistics,omitempty"`
+	NextColumn   ColumnID           `json:"nextColumn"`
+	NextIndex    IndexID            `json:"nextIndex"`
+	OnCommit     OnCommit           `json:"onCommit,omitempty"`
+	// UnresolvedKeys are the foreign keys of MySQL's dialect that wait for their referenced tables.
 	UnresolvedKeys []UnresolvedForeignKey `json:"awaited,omitempty"`
-	// Order lists columns in the order of SELECT *, if that differs from the order of their IDs. Columns that it does
-	// not list come last.
+	// OptionalKeys names the foreign keys that a dump has yet to add, and that then get ChecksOptional. The slice is
+	// replaced, never changed in place.
+	OptionalKeys []string `json:"optionalKeys,omitempty"`
+	// Order lists columns in the order of SELECT *, if FIRST or AFTER in MySQL's dialect has made that differ from the
+	// order of their IDs. Columns that it does not list come last.
 	Order []ColumnID `json:"order,omitempty"`
 	// Query is set for a materialized view.
 	// Unpopulated is set if the view cannot be read until it is refreshed (WITH NO DATA).
@@ -463,10 +467,15 @@ func (t *Table) VisibleColumns() []*Column {
 			visible = append(visible, c)
 		}
 	}
+	return t.inOrder(visible)
+}
+
+// inOrder sorts columns that are in the order of their IDs into that of SELECT *.
+func (t *Table) inOrder(columns []*Column) []*Column {
 	if t.Order != nil {
-		slices.SortFunc(visible, func(a, b *Column) int { return t.ColumnPosition(a.ID) - t.ColumnPosition(b.ID) })
+		slices.SortFunc(columns, func(a, b *Column) int { return t.ColumnPosition(a.ID) - t.ColumnPosition(b.ID) })
 	}
-	return visible
+	return columns
 }
 
 // ColumnNames returns the names of the given columns.

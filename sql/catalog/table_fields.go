@@ -13,7 +13,7 @@ var (
 	commonFields = strings.Fields(`Version Comment MemberOf Grants Granted Initial Fence Guarded Columns Primary Indexes
 		Checks ForeignKeys ReferencedBy Statistics NextColumn NextIndex UnresolvedKeys Order Query Unpopulated Foreign
 		Incremental MaintainedViews Parameters Tenant Unlogged ReplicaIdentity Publications RewrittenTo Reindexing
-		Triggers Inheritance HadAuditedChild Authors`)
+		Triggers Inheritance HadAuditedChild Authors OptionalKeys`)
 	keepsRowsFields = slices.Concat(commonFields, strings.Fields("Owner RowSecurity ForceRowSecurity Policies"))
 	standInFields   = slices.Concat(commonFields,
 		strings.Fields("Name Schema Rules Truncations TruncatedWith Flashbacks RestoredFrom"))

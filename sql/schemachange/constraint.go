@@ -36,7 +36,7 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 			}
 			return env.report.at(err, k.Position)
 		}
-		parameters, err := setParameters(nil, k.IndexOptions, indexParameters[catalog.BTree])
+		parameters, err := setIndexParameters(nil, k.IndexOptions, catalog.BTree)
 		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete],
 		OnUpdate: actions[k.OnUpdate], MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable,
 		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew,
-		ChecksOptional: k.ObeysForeignKeyChecks,
+		ChecksOptional: t.TakeOptionalKey(k.Name) || k.ObeysForeignKeyChecks,
 	}
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)

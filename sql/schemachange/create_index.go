@@ -165,9 +165,11 @@ func (c *tableChange) defineIndex(
 	if m.Name != catalog.BTree {
 		ix.Method = m.Name
 	}
-	if ix.Parameters, err = setParameters(nil, s.Options, indexParameters[m.Name]); err != nil {
+	parameters, err := setIndexParameters(nil, s.Options, m.Name)
+	if err != nil {
 		return ix, nil, err
 	}
+	ix.SetShownParameters(parameters)
 	if err := m.CheckParameters(ix.Parameters); err != nil {
 		return ix, nil, err
 	}

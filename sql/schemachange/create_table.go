@@ -60,6 +60,8 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err != nil {
 		return "", err
 	}
+	s = new(*s)
+	dumped := takeDialectParameter(&s.Options)
 	if err := cmp.Or(c.setServer(ctx, s), c.setStorage(s), c.startFrom(ctx, s)); err != nil {
 		return "", err
 	}
@@ -84,11 +86,11 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 			return "", err
 		}
 	}
-	return tag, c.complete(ctx, s)
+	return tag, c.complete(ctx, s, dumped)
 }
 
-// complete finishes and stores a new table that has all its columns.
-func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable) error {
+// complete finishes and stores a new table that has all its columns. dumped is the result of takeDialectParameter.
+func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable, dumped *parser.Option) error {
 	if err := cmp.Or(c.applyInherited(), c.setPartitionKey(ctx, s)); err != nil {
 		return err
 	}
@@ -100,6 +102,11 @@ func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable) error
 	}
 	if err := c.finish(ctx); err != nil {
 		return err
+	}
+	if dumped != nil {
+		if err := c.table.RestoreDialect(dumped.Value); err != nil {
+			return err
+		}
 	}
 	if err := checkPartitionedTable(c.table); err != nil {
 		return err
@@ -340,7 +347,8 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		Unique: !k.deferrable, Deferrable: k.deferrable, InitiallyDeferred: k.initiallyDeferred, Constraint: true,
 		Primary: k.primary, NullsNotDistinct: k.nullsNotDistinct, Name: k.name,
 	}
-	ix.Parameters, ix.Comment, ix.ConstraintComment = k.parameters, k.comment, k.constraintComment
+	ix.SetShownParameters(k.parameters)
+	ix.Comment, ix.ConstraintComment = k.comment, k.constraintComment
 	if ix.Shards = shardsIn(ix.Parameters); k.primary && !k.deferrable {
 		ix.Encoding = catalog.PrimaryEncoding
 	}

@@ -214,8 +214,11 @@ func (env *Env) setBody(ctx context.Context, f *catalog.Function, s *parser.Crea
 	case len(as.List) != 1:
 		return invalidDefinition("only one AS item needed for language %q", f.Language.String())
 	}
-	if f.Body = as.List[0]; f.Body == "" && f.Language == catalog.LanguageInternal {
+	if f.SetShownBody(as.List[0]); f.Body == "" && f.Language == catalog.LanguageInternal {
 		f.Body = f.Name
+	}
+	if f.MySQL {
+		return env.checkMySQLFunction(ctx, f)
 	}
 	return nil
 }

@@ -245,7 +245,15 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 	if err != nil {
 		return nil, err
 	}
-	statement := statements[0].AST.(*parser.DDLBatch).List[0].(*parser.CreateView)
+	var statement *parser.CreateView
+	for _, s := range statements {
+		if batch, ok := s.AST.(*parser.DDLBatch); ok && len(batch.List) == 1 {
+			statement, _ = batch.List[0].(*parser.CreateView)
+		}
+	}
+	if statement == nil { // A dump can have any text.
+		return nil, nil
+	}
 	expandStar(statement.Query, source.Columns)
 	var path []string
 	for _, read := range source.Reads {
@@ -265,16 +273,34 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 	return v, nil
 }
 
+// restoreDialect applies the value of catalog.DialectParameter to a new view. The source is kept only if it means the
+// same as the query, so that a dump cannot hide another query in it.
+func (env *Env) restoreDialect(ctx context.Context, v *catalog.View, text string) error {
+	source, err := v.RestoreDialect(text)
+	if source == nil {
+		return err
+	}
+	if source.Reads, err = env.readsOf(ctx, v.Query); err != nil {
+		return err
+	}
+	bound, err := env.bindSource(ctx, source)
+	if bound != nil && bound.Query == v.Query {
+		v.Source = source
+	}
+	return err
+}
+
+func isStar(t parser.Target) bool {
+	c, ok := t.Expression.(*parser.ColumnReference)
+	return ok && c.Star
+}
+
 // expandStar replaces the only * in a query's select list by the columns for which it has stood. columns are the names
 // of the whole list.
 func expandStar(query parser.Query, columns []string) {
 	s, ok := query.(*parser.Select)
 	if !ok {
 		return
-	}
-	isStar := func(t parser.Target) bool {
-		c, ok := t.Expression.(*parser.ColumnReference)
-		return ok && c.Star
 	}
 	at := slices.IndexFunc(s.Targets, isStar)
 	if at < 0 || slices.ContainsFunc(s.Targets[at+1:], isStar) || len(columns) < len(s.Targets) {

@@ -19,7 +19,7 @@ import (
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// audit, autovacuum_enabled, shards, colocate_by, mysql_collation and those of row TTL and of package placement tune
+// audit, autovacuum_enabled, shards, colocate_by and those of MySQL's dialect, of row TTL and of package placement tune
 // parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
@@ -115,13 +115,19 @@ func shardsIn(parameters []string) int {
 	return 0
 }
 
+// setIndexParameters is setParameters for an index of the given method.
+func setIndexParameters(recorded []string, options []parser.Option, method string) ([]string, error) {
+	ofAllMethods := map[string]storageParameter{catalog.LabelParameter: {kind: "string"}}
+	return setParameters(recorded, options, indexParameters[method], ofAllMethods)
+}
+
 // alterIndexParameters carries out ALTER INDEX SET or RESET.
 func alterIndexParameters(ix *catalog.Index, c *parser.AlterCommand) (err error) {
+	parameters := resetParameters(ix.ShownParameters(), c.Options)
 	if c.Kind == parser.SetStorageOptions {
-		ix.Parameters, err = setParameters(ix.Parameters, c.Options, indexParameters[ix.MethodName()])
-	} else {
-		ix.Parameters = resetParameters(ix.Parameters, c.Options)
+		parameters, err = setIndexParameters(parameters, c.Options, ix.MethodName())
 	}
+	ix.SetShownParameters(parameters)
 	if err == nil && shardsIn(ix.Parameters) != ix.Shards {
 		return pgerror.Unsupported("changing the number of shards of an index").
 			WithHint("Create a new index or primary key, and drop this one.")

@@ -169,10 +169,17 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			v.Source.Columns = append(v.Source.Columns, c.Name)
 		}
 	}
-	if !s.Materialized {
-		if err := env.setViewOptions(ctx, v, s.Options); err != nil {
+	if s.Materialized {
+		return v, nil
+	}
+	options := s.Options
+	if dumped := takeDialectParameter(&options); dumped != nil && !v.Graph {
+		if err := env.restoreDialect(ctx, v, dumped.Value); err != nil {
 			return nil, err
 		}
+	}
+	if err := env.setViewOptions(ctx, v, options); err != nil {
+		return nil, err
 	}
 	return v, nil
 }

@@ -165,14 +165,11 @@ func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counte
 		}
 		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
 		c.hasIndex, c.hasTriggers = len(indexes) > 0, hasTriggers(r)
-		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.Parameters
+		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.ShownParameters()
 		c.rowSecurity, c.forceRowSecurity = r.RowSecurity, r.ForceRowSecurity
 	case *catalog.View:
-		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.Parameters
+		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.ShownParameters()
 		c.hasTriggers, c.tuples = len(r.Triggers) > 0, -1
-		if r.Check != "" {
-			c.parameters = append(slices.Clip(c.parameters), "check_option="+r.Check)
-		}
 	case *catalog.Sequence:
 		c.kind, c.pages, c.tuples, c.attributes, c.unlogged = 'S', 1, 1, len(sequenceColumns), r.Unlogged
 	}
@@ -182,7 +179,7 @@ func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counte
 			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i',
 			method: int64(access.MethodOf(ix).OID),
 			pages:  c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
-			acl: types.DNull, parameters: ix.Parameters, isPartition: ix.Parent != 0,
+			acl: types.DNull, parameters: ix.ShownParameters(), isPartition: ix.Parent != 0,
 		})
 		if last := &rows[len(rows)-1]; c.kind == 'p' {
 			last.kind, last.isParent, last.pages, last.tuples = 'I', c.isParent && !ix.Incomplete, 0, 0

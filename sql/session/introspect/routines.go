@@ -196,7 +196,7 @@ func (in *Inspector) createRoutine(ctx context.Context, f *catalog.Function) (st
 	for strings.Contains(f.Body, tag) {
 		tag += "x"
 	}
-	return b.String() + "AS " + library + tag + "$" + f.Body + tag + "$\n", nil
+	return b.String() + "AS " + library + tag + "$" + f.ShownBody() + tag + "$\n", nil
 }
 
 // routineAttributes prints the attributes that differ from their defaults, each after a space.

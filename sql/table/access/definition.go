@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 // Printer prints the definition of an index as PostgreSQL does.
@@ -81,8 +82,8 @@ func (p *Printer) clauses(withOperators bool) string {
 	if ix.NullsNotDistinct {
 		text += " NULLS NOT DISTINCT"
 	}
-	if len(ix.Parameters) > 0 {
-		text += " WITH " + parameterList(ix.Parameters)
+	if parameters := ix.ShownParameters(); len(parameters) > 0 {
+		text += " WITH " + parameterList(parameters)
 	}
 	return text
 }
@@ -114,7 +115,7 @@ func parameterList(parameters []string) string {
 	for i, setting := range parameters {
 		name, value, _ := strings.Cut(setting, "=")
 		if types.QuoteIdentifier(value) != value {
-			value = "'" + value + "'" // A validated value contains no quotes.
+			value = strings.TrimSpace(functions.QuoteLiteral(value))
 		}
 		settings[i] = name + "=" + value
 	}

@@ -42,6 +42,12 @@ func ParseDeclaration(text, column string, storage *types.T) (*Declaration, erro
 	if err := json.Unmarshal([]byte(text), d); err != nil || len(d.Default) == 1 {
 		return nil, invalid
 	}
+	if d.OnUpdate && ClassOf(storage) != Datetime {
+		return nil, invalid
+	}
+	if d.Type.Name == "" && !d.Type.HasMembers() {
+		return d, nil
+	}
 	if err := d.Type.Validate(column); err != nil {
 		return nil, err
 	}
@@ -49,10 +55,14 @@ func ParseDeclaration(text, column string, storage *types.T) (*Declaration, erro
 	if wanted.OID != storage.DeclaredOID() || wanted.Typmod != storage.Typmod {
 		return nil, invalid.WithDetail("The type %s is stored as %s.", &d.Type, wanted)
 	}
-	if d.OnUpdate && ClassOf(storage) != Datetime {
-		return nil, invalid
-	}
 	return d, nil
+}
+
+// Describes reports whether t can be the declared type of a query's column. That need not have the type of Storage,
+// because an unsigned result may be computed in a narrower one.
+func (t *ColumnType) Describes(column *types.T) bool {
+	class := ClassOf(column)
+	return class == ClassOf(t.Storage()) || (t.IsUnsignedInteger() && class <= Decimal)
 }
 
 // maxLengths is the largest length or precision that each type accepts.
@@ -169,7 +179,7 @@ var BinaryName = strings.NewReplacer("char", "binary", "text", "blob").Replace
 
 // ViewSource is a CREATE VIEW statement, and what it has meant.
 type ViewSource struct {
-	// Text is empty if only Reads is known, as for a view from a dump.
+	// Text is empty if only Reads is known, as for a view of PostgreSQL's dialect.
 	Text string `json:"text"`
 	Mode Mode   `json:"mode,omitempty"`
 	// Columns are the names of the query's own columns, to which a * has been expanded.
