@@ -36,28 +36,38 @@ func (c call) surface() sphere.Surface {
 
 func (c call) sphere() sphere.Surface { return surfaces()[c.header(0).SRID][1] }
 
-// ofNearest returns a function of the nearest points of two geographies. Its result is ifEmpty if one is empty.
-func ofNearest(ifEmpty datum, eval func(c call, from, to vertex) (datum, error)) func(call) (datum, error) {
+// ofNearest returns a function of the points of two geographies that are nearest on a surface. Its result is ifEmpty if
+// one is empty.
+func ofNearest(
+	on func(call) sphere.Surface, ifEmpty datum, eval func(c call, s sphere.Surface, from, to vertex) (datum, error),
+) func(call) (datum, error) {
 	shapes := &recent[*sphere.Shape]{prepare: sphere.ShapeOf}
 	return func(c call) (datum, error) {
+		s := on(c)
 		if a, b, ok := c.twoPoints(); ok {
-			return eval(c, a, b)
+			return eval(c, s, a, b)
 		}
 		return shapes.with(c, func(a, b *sphere.Shape) (datum, error) {
 			if a.IsEmpty() || b.IsEmpty() {
 				return ifEmpty, nil
 			}
-			from, to, err := sphere.Nearest(c.ctx, a, b)
+			from, to, err := s.Nearest(c.ctx, a, b)
 			if err != nil {
 				return fail(err)
 			}
-			return eval(c, from, to)
+			return eval(c, s, from, to)
 		})
 	}
 }
 
-// meters returns a distance without the digits that are only rounding errors.
-func meters(distance float64) (datum, error) { return number(math.Round(distance*1e8) / 1e8) }
+func exactDistance(_ call, s sphere.Surface, a, b vertex) (datum, error) {
+	return number(s.Between(a, b))
+}
+
+// roundedDistance leaves out the digits that are only rounding errors.
+func roundedDistance(_ call, s sphere.Surface, a, b vertex) (datum, error) {
+	return number(math.Round(s.Between(a, b)*1e8) / 1e8)
+}
 
 const (
 	twoGeographies = "(geog1 geography, geog2 geography"
@@ -70,15 +80,16 @@ func defineGeography(r *registry) {
 		return boxes.with(c, func(a, b spatial.Box) (datum, error) { return truth(overlapIn(spatial.XYZ, a, b)) })
 	}})
 	r.operators(types.Geography, "float8", operator{"<->", "distance_knn", "<->", "",
-		ofNearest(types.DNull, func(c call, a, b vertex) (datum, error) { return number(c.sphere().Between(a, b)) })})
+		ofNearest(call.sphere, types.DNull, exactDistance)})
 	r.function("st_distance"+twoGeographies+useSpheroid+") float8",
-		ofNearest(types.DNull, func(c call, a, b vertex) (datum, error) { return meters(c.surface().Between(a, b)) }))
-	within := ofNearest(types.Bool(false), func(c call, a, b vertex) (datum, error) {
+		ofNearest(call.surface, types.DNull, roundedDistance))
+	within := func(c call, s sphere.Surface, a, b vertex) (datum, error) {
 		const rounding = 5e-9 // A pair is within the distance that ST_Distance reports for it.
-		return truth(c.surface().Within(a, b, c.float(2)+rounding))
-	})
-	r.function("st_dwithin"+twoGeographies+", tolerance float8"+useSpheroid+") bool", within)
-	r.function("st_intersects"+twoGeographies+") bool", within)
+		return truth(s.Within(a, b, c.float(2)+rounding))
+	}
+	r.function("st_dwithin"+twoGeographies+", tolerance float8"+useSpheroid+") bool",
+		ofNearest(call.surface, types.Bool(false), within))
+	r.function("st_intersects"+twoGeographies+") bool", ofNearest(call.sphere, types.Bool(false), within))
 	shapes := &recent[*sphere.Shape]{prepare: sphere.ShapeOf}
 	r.function("st_covers,st_coveredby"+twoGeographies+") bool", func(c call) (datum, error) {
 		return shapes.with(c, func(a, b *sphere.Shape) (datum, error) {
@@ -89,7 +100,7 @@ func defineGeography(r *registry) {
 		})
 	})
 	r.function("st_closestpoint,st_shortestline(geography, geography"+useSpheroid+") geography",
-		ofNearest(types.DNull, func(c call, a, b vertex) (datum, error) {
+		ofNearest(call.surface, types.DNull, func(c call, _ sphere.Surface, a, b vertex) (datum, error) {
 			return c.result(connection(c, shape{SRID: c.header(0).SRID}, a, b))
 		}))
 	r.function("st_area(geog geography"+useSpheroid+") float8", func(c call) (datum, error) {
@@ -204,8 +215,7 @@ func defineSpheroidMeasures(r *registry) {
 		s, _ := spatial.ParseSpheroid(c.text(i)) // A datum is well formed.
 		return sphere.SurfaceOf(s, false)
 	}
-	distance := func(signature string, eval func(c call, a, b vertex) (datum, error)) {
-		measure := ofNearest(types.DNull, eval)
+	distance := func(signature string, measure func(call) (datum, error)) {
 		r.function(signature+") float8", func(c call) (_ datum, err error) {
 			c.args = slices.Clone(c.args)
 			for i := range 2 {
@@ -217,21 +227,17 @@ func defineSpheroidMeasures(r *registry) {
 			return measure(c)
 		})
 	}
-	distance("st_distancesphere"+twoGeometries, func(c call, a, b vertex) (datum, error) {
-		return meters(c.sphere().Between(a, b))
-	})
-	distance("st_distancesphere"+twoGeometries+", radius float8", func(c call, a, b vertex) (datum, error) {
-		if c.float(2) < 0 {
-			return invalid("the radius must not be negative")
-		}
-		return number(sphere.SurfaceOf(spatial.Spheroid{Radius: c.float(2)}, false).Between(a, b))
-	})
-	distance("st_distancespheroid"+twoGeometries, func(c call, a, b vertex) (datum, error) {
-		return number(c.surface().Between(a, b))
-	})
-	distance("st_distancespheroid"+twoGeometries+", spheroid", func(c call, a, b vertex) (datum, error) {
-		return number(given(c, 2).Between(a, b))
-	})
+	distance("st_distancesphere"+twoGeometries, ofNearest(call.sphere, types.DNull, roundedDistance))
+	distance("st_distancesphere"+twoGeometries+", radius float8",
+		ofNearest(call.sphere, types.DNull, func(c call, _ sphere.Surface, a, b vertex) (datum, error) {
+			if c.float(2) < 0 {
+				return invalid("the radius must not be negative")
+			}
+			return number(sphere.SurfaceOf(spatial.Spheroid{Radius: c.float(2)}, false).Between(a, b))
+		}))
+	distance("st_distancespheroid"+twoGeometries, ofNearest(call.surface, types.DNull, exactDistance))
+	distance("st_distancespheroid"+twoGeometries+", spheroid",
+		ofNearest(func(c call) sphere.Surface { return given(c, 2) }, types.DNull, exactDistance))
 	r.function("st_lengthspheroid(geometry, spheroid) float8", func(c call) (datum, error) {
 		return number(sloped(given(c, 1).Between).Length(c.shape(0), spatial.AnyKind))
 	})

@@ -2,6 +2,7 @@ package sphere
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/golang/geo/s1"
@@ -55,6 +56,8 @@ type pairSearch struct {
 	limit.Limiter
 	reach s1.Angle
 	visit func(from, to s2.Point)
+	// skips, unless it is nil, can rule out two trees that are within reach.
+	skips func(t, u *capTree, gap s1.Angle) bool
 }
 
 func (s *pairSearch) run(t, u *capTree) {
@@ -73,7 +76,8 @@ func (s *pairSearch) run(t, u *capTree) {
 		nearer = 1
 	}
 	for _, i := range [...]int{nearer, 1 - nearer} {
-		if gaps[i] <= s.reach && s.reach > 0 && s.Interrupted() == nil {
+		isOpen := gaps[i] <= s.reach && s.reach > 0 && s.Interrupted() == nil
+		if isOpen && (s.skips == nil || !s.skips(pairs[i][0], pairs[i][1], gaps[i])) {
 			s.run(pairs[i][0], pairs[i][1])
 		}
 	}
@@ -92,8 +96,10 @@ func (s *pairSearch) compare(e, f arc) {
 	}
 }
 
-// Nearest returns the nearest points of two shapes that are not empty. They are equal if the shapes intersect.
-func Nearest(l limit.Limiter, a, b *Shape) (from, to spatial.Vertex, _ error) {
+// Nearest returns the nearest points of two shapes that are not empty. They are equal if the shapes intersect. The
+// points of each pair of arcs are found on the sphere, but the pairs are compared on the surface, because its distances
+// differ by up to 1% with their direction.
+func (s Surface) Nearest(l limit.Limiter, a, b *Shape) (from, to spatial.Vertex, _ error) {
 	for _, pair := range [...][2]*Shape{{a, b}, {b, a}} {
 		for _, p := range pair[0].starts {
 			if l.Interrupted() == nil && pair[1].encloses(p) {
@@ -102,20 +108,36 @@ func Nearest(l limit.Limiter, a, b *Shape) (from, to spatial.Vertex, _ error) {
 		}
 	}
 	var best arc
-	s := pairSearch{Limiter: l, reach: s1.InfAngle()}
-	s.visit = func(from, to s2.Point) {
-		best, s.reach = arc{from, to}, from.Distance(to)
-		if s.reach < touching {
-			best.b, s.reach = from, 0
+	least := math.Inf(1)
+	shortest, longest := s.radii()
+	search := pairSearch{Limiter: l, reach: s1.InfAngle()}
+	search.visit = func(from, to s2.Point) {
+		switch angle := from.Distance(to); {
+		case angle < touching:
+			best, search.reach = arc{from, from}, 0
+		case shortest == longest:
+			best, search.reach = arc{from, to}, angle
+		case best != arc{from, to}:
+			if d := s.Between(vertexOf(from), vertexOf(to)); !(d >= least) {
+				best, least, search.reach = arc{from, to}, d, s1.Angle(d/shortest)
+			}
 		}
 	}
-	s.run(a.caps(), b.caps())
+	if shortest != longest {
+		// The reach is too wide by a share of the distance, which can exceed the size of the shapes. This bound is too
+		// low only by a share of the radii, but it needs a geodesic.
+		search.skips = func(t, u *capTree, gap s1.Angle) bool {
+			return gap.Radians()*longest > least &&
+				s.Between(vertexOf(t.center), vertexOf(u.center))-(t.radius+u.radius).Radians()*longest > least
+		}
+	}
+	search.run(a.caps(), b.caps())
 	return vertexOf(best.a), vertexOf(best.b), l.Interrupted()
 }
 
 // contacts returns the points at which an arc meets the arcs of the shape.
 func (s *Shape) contacts(l limit.Limiter, e arc) (points []s2.Point) {
-	search := pairSearch{l, touching, func(at, _ s2.Point) { points = append(points, at) }}
+	search := pairSearch{Limiter: l, reach: touching, visit: func(at, _ s2.Point) { points = append(points, at) }}
 	search.run(capTreeOf([]arc{e}), s.caps())
 	return points
 }

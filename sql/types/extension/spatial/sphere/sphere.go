@@ -1,8 +1,8 @@
 // Package sphere computes with geographies, whose X and Y are longitude and latitude in degrees.
 //
 // An edge is the shorter arc of a great circle, and a ring encloses the smaller of the two areas that it bounds.
-// Relations and nearest points are found on the sphere, with the library S2. Lengths and areas are then measured on a
-// Surface, with Karney's geodesics.
+// Relations and the nearest points of edges are found on the sphere, with the library S2. Lengths and areas are then
+// measured on a Surface, with Karney's geodesics.
 package sphere
 
 import (

@@ -25,6 +25,13 @@ func (s Surface) onSphere(a, b spatial.Vertex) float64 {
 	return s.ellipsoid.Radius() * pointOf(a).Distance(pointOf(b)).Radians()
 }
 
+// radii returns the least and the greatest radius of curvature. An arc's length lies between their products with its
+// angle.
+func (s Surface) radii() (shortest, longest float64) {
+	a, ratio := s.ellipsoid.Radius(), 1-s.ellipsoid.Flattening()
+	return min(a*ratio*ratio, a/ratio), max(a*ratio*ratio, a/ratio)
+}
+
 // Between returns the length of the shortest way between two points.
 func (s Surface) Between(a, b spatial.Vertex) (length float64) {
 	if s.ellipsoid.Flattening() == 0 {
