@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -56,7 +57,7 @@ func defineProcessing(r *registry) {
 	r.editor("st_centroid(geometry)", func(_ call, g shape) shape { return planar.Centroid(g) })
 	r.forText(1, "st_centroid(text) geometry")
 	r.forText(2, "st_intersection(text, text) geometry")
-	r.process("st_pointonsurface(geometry)", func(_ call, g shape) (shape, error) { return planar.PointOnSurface(g) })
+	r.process("st_pointonsurface(geometry)", pointOnSurface)
 	r.process("st_convexhull(geometry)", func(c call, g shape) (shape, error) {
 		return planar.ConvexHull(c.ctx, g)
 	})
@@ -191,4 +192,17 @@ func defineSimplification(r *registry) {
 		}
 		return planar.Plane().Divide(c.ctx, g, func(length float64) float64 { return math.Ceil(length / c.float(1)) })
 	})
+}
+
+// pointOnSurface implements ST_PointOnSurface. The result for a line is one of its vertices, and keeps its elevation.
+func pointOnSurface(_ call, g shape) (shape, error) {
+	p, err := planar.PointOnSurface(g)
+	if err != nil || p.IsEmpty() || g.Dimension() != 1 {
+		return p, err
+	}
+	vertices := g.AllVertices()
+	if i := slices.IndexFunc(vertices, p.Vertices[0].At); i >= 0 {
+		p = withoutM(g.NewPoint(vertices[i]))
+	}
+	return p, nil
 }

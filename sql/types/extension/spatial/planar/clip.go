@@ -9,7 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// Clip returns the part of g within a box. It repairs a geometry that the library cannot intersect.
+// Clip returns the part of g within a box, without the pieces of a lower dimension where g only touches it.
+// It repairs a geometry that the library cannot intersect.
 func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 	switch bounds := g.Bounds(); {
 	case b.Contains(bounds):
@@ -18,7 +19,7 @@ func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 		return g.New(g.Kind), nil
 	case g.Kind.Single() == spatial.LineString:
 		return clipLines(g, b), CheckCoordinates(g)
-	case g.Kind == spatial.Collection:
+	case g.Kind == spatial.Collection, g.Kind == spatial.MultiPoint:
 		g, err := mapMembers(g, func(p Geometry) (Geometry, error) { return Clip(l, p, b) })
 		return g.NewSimplest(g.Elements(spatial.AnyKind)...), err
 	}
@@ -36,7 +37,11 @@ func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 	if err != nil {
 		return g, err
 	}
-	return Intersection.Of(l, g, g.Flat().NewRectangle(b))
+	g, err = Intersection.Of(l, g, g.Flat().NewRectangle(b))
+	if polygons := g.Elements(spatial.Polygon); len(polygons) > 0 {
+		return g.NewSimplest(polygons...), err
+	}
+	return g.New(spatial.Polygon), err
 }
 
 // clipLines clips each edge by itself (Liang and Barsky, 1984). An overlay would merge the edges that coincide.

@@ -166,6 +166,9 @@ func douglasPeucker(
 // preserve is set.
 func Simplify(l limit.Limiter, g Geometry, tolerance float64, preserve bool) (Geometry, error) {
 	g = thin(g, func(path []Vertex, needed int, hole bool) []Vertex {
+		if len(path) == 2 { // Nothing can be removed, so the line stays even if it has no length.
+			return path
+		}
 		if preserve && !hole {
 			return douglasPeucker(l, path, math.Abs(tolerance), needed, nil)
 		}
