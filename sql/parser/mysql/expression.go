@@ -330,6 +330,8 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 		out := binary(sharedOperators[x.Op], at, l.operand(x.L), l.operand(x.R))
 		out.Signed = x.Op == opcode.Minus && l.mode&mysqltypes.SignedSubtraction != 0
 		return out
+	case opcode.IntDiv:
+		return call(functionOperators[x.Op], at, l.integerOperand(x.L), l.integerOperand(x.R))
 	}
 	if operator, ok := sharedOperators[x.Op]; ok {
 		return binary(operator, at, l.expression(x.L), l.expression(x.R))
@@ -348,6 +350,24 @@ func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant && strings.Contains(k.Text, ".") {
 		k.Position = noPosition
+	}
+	return out
+}
+
+// integerOperand lowers an operand of DIV. A literal between the limits of BIGINT and BIGINT UNSIGNED has the latter
+// type, and so has the result. The statement cache must therefore not replace a literal that is no BIGINT.
+func (l *lowering) integerOperand(e ast.ExprNode) parser.Expression {
+	out := l.expression(e)
+	k, ok := out.(*parser.Constant)
+	if !ok || k.Kind != parser.NumberConstant {
+		return out
+	}
+	if _, err := strconv.ParseInt(k.Text, 10, 64); err == nil {
+		return out
+	}
+	k.Position = noPosition
+	if _, err := strconv.ParseUint(k.Text, 10, 64); err == nil {
+		return call("as_unsigned", noPosition, k)
 	}
 	return out
 }

@@ -83,11 +83,34 @@ func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.S
 			return b.declaredAs(mysqltypes.BigintUnsigned, x), nil
 		}
 	case "div":
+		if slices.ContainsFunc(arguments, isBigintUnsigned) {
+			return b.unsignedQuotient(arguments)
+		}
 		if slices.ContainsFunc(arguments, isUnsigned) {
 			return b.unsignedResult(x, true)
 		}
 	}
 	return b.withoutMembers(x)
+}
+
+// isBigintUnsigned reports whether x is an unsigned integer whose values may exceed those of bigint.
+func isBigintUnsigned(x plan.Scalar) bool {
+	isWidestBit := classOf(x) == mysqltypes.Bits && x.Type().Typmod == 64
+	return isUnsigned(x) && (classOf(x) == mysqltypes.Decimal || isWidestBit)
+}
+
+// unsignedQuotient binds DIV with the range of BIGINT UNSIGNED. It has a function of its own, because stored SQL relies
+// on the result type of the other one.
+func (b *binder) unsignedQuotient(arguments []plan.Scalar) (plan.Scalar, error) {
+	const name = mysqltypes.Prefix + "div_unsigned"
+	if err := b.convertArguments(name, arguments); err != nil {
+		return nil, err
+	}
+	x, err := b.callFolded(name, arguments...)
+	if err != nil {
+		return nil, err
+	}
+	return b.unsignedResult(x, true)
 }
 
 // isFractional reports whether x is of a type that is not an integer in arithmetic.

@@ -37,6 +37,7 @@ var operators = []function{
 		return q
 	}, plain},
 	{"div", "nn", anInteger, integerDivide, plain},
+	{"div_unsigned", "nn", anUnsigned, integerDivide, plain},
 	{"mod", "nn", func(a []*types.T) *types.T { return widest(a).Type() }, modulo, plain},
 	{"bitand", "ii", anUnsigned, bitwise(func(a, b uint64) uint64 { return a & b }), plain},
 	{"bitor", "ii", anUnsigned, bitwise(func(a, b uint64) uint64 { return a | b }), plain},
