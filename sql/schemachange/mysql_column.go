@@ -42,6 +42,29 @@ func (a *alteration) moveColumn(c *parser.AlterCommand) error {
 	return nil
 }
 
+// renameInDialect updates the attributes that refer by name to a column that has been renamed, because its old name may
+// go to another column. Expressions lose the text with which they were written.
+func renameInDialect(t *catalog.Table, id catalog.ColumnID, oldName string) {
+	for i := range t.Checks {
+		if k := &t.Checks[i]; slices.Contains(k.Columns, id) {
+			k.SourceExpr = ""
+		}
+	}
+	for _, c := range t.VisibleColumns() {
+		if c.Dialect != nil && c.Generated.UsesColumn(t.ID, id) {
+			c.Dialect = new(*c.Dialect)
+			c.Dialect.Generated = ""
+		}
+	}
+	for i := range t.UnresolvedKeys {
+		k := &t.UnresolvedKeys[i]
+		if at := slices.Index(k.Columns, oldName); at >= 0 {
+			k.Columns = slices.Clone(k.Columns)
+			k.Columns[at] = t.Column(id).Name
+		}
+	}
+}
+
 // modifyColumn implements MODIFY and CHANGE, which replace the whole definition of a column.
 func (a *alteration) modifyColumn(ctx context.Context, c *parser.AlterCommand) error {
 	d := c.Column

@@ -124,11 +124,7 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 	}
 	column.Name = s.NewName
 	renameInParameters(n, s.Part, s.NewName)
-	for i := range n.Checks {
-		if k := &n.Checks[i]; slices.Contains(k.Columns, column.ID) {
-			k.SourceExpr = ""
-		}
-	}
+	renameInDialect(n, column.ID, s.Part)
 	if err := env.binder.describeIndexExpressions(ctx, n); err != nil {
 		return err
 	}

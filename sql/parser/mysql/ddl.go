@@ -387,6 +387,7 @@ func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 	if a.collationName != "" {
 		a.add(parser.AlterCommand{Kind: parser.SetStorageOptions, Options: a.collationOption()})
 	}
+	a.renameColumns(x.Specs)
 	for _, s := range x.Specs {
 		a.specification(s)
 	}
@@ -405,6 +406,8 @@ func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 
 type alteration struct {
 	*tableDefinition
+	// targets are the new names of the renamed columns.
+	targets  []string
 	before   []parser.Node
 	commands []parser.AlterCommand
 	last     []parser.Node
@@ -414,7 +417,7 @@ func (a *alteration) add(c parser.AlterCommand) { a.commands = append(a.commands
 
 func (a *alteration) specification(s *ast.AlterTableSpec) {
 	switch s.Tp {
-	case ast.AlterTableOption:
+	case ast.AlterTableOption, ast.AlterTableRenameColumn:
 	case ast.AlterTableAddColumns:
 		for _, c := range s.NewColumns {
 			a.add(parser.AlterCommand{Kind: parser.AddColumn, Column: a.column(c), IfExists: s.IfNotExists})
@@ -426,16 +429,12 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 	case ast.AlterTableChangeColumn, ast.AlterTableModifyColumn:
 		a.refuseIf(s.IfExists, "IF EXISTS of a column that is changed")
 		c := a.column(s.NewColumns[0])
-		if s.Tp == ast.AlterTableChangeColumn {
-			a.renameColumn(name(s.OldColumnName.Name), c.Name)
-		}
 		a.add(parser.AlterCommand{Kind: parser.ModifyColumn, Name: c.Name, Column: c})
 		a.place(s.NewColumns[0], s.Position)
-	case ast.AlterTableRenameColumn:
-		a.renameColumn(name(s.OldColumnName.Name), name(s.NewColumnName.Name))
 	case ast.AlterTableDropColumn:
 		a.add(parser.AlterCommand{
-			Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, NarrowIndexes: true,
+			Kind: parser.DropColumn, Name: a.interimName(name(s.OldColumnName.Name)), IfExists: s.IfExists,
+			NarrowIndexes: true,
 		})
 	case ast.AlterTableAlterColumn:
 		a.alterDefault(s.NewColumns[0])
@@ -459,6 +458,64 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 	default:
 		a.unsupported("ALTER TABLE … " + formatNode(s))
 	}
+}
+
+// columnNames returns the names that a clause's column has before and after the statement. The first is empty if the
+// clause does not redefine, rename or drop a column, and the second if it drops one.
+func columnNames(s *ast.AlterTableSpec) (from, to string) {
+	switch s.Tp {
+	case ast.AlterTableChangeColumn:
+		return name(s.OldColumnName.Name), name(s.NewColumns[0].Name.Name)
+	case ast.AlterTableModifyColumn:
+		return name(s.NewColumns[0].Name.Name), name(s.NewColumns[0].Name.Name)
+	case ast.AlterTableRenameColumn:
+		return name(s.OldColumnName.Name), name(s.NewColumnName.Name)
+	case ast.AlterTableDropColumn:
+		return name(s.OldColumnName.Name), ""
+	}
+	return "", ""
+}
+
+// renameColumns adds the renames of all clauses. In MySQL they happen at once: each clause finds its column by the name
+// that it had before the statement, so CHANGE a b, CHANGE b a is a swap. A column whose name goes to another one
+// therefore gets its interimName first.
+func (a *alteration) renameColumns(clauses []*ast.AlterTableSpec) {
+	for _, s := range clauses {
+		if from, to := columnNames(s); to != "" && to != from {
+			a.targets = append(a.targets, to)
+		}
+	}
+	var sources []string
+	for _, s := range clauses {
+		from, _ := columnNames(s)
+		if from == "" {
+			continue
+		}
+		if slices.Contains(sources, from) && !s.IfExists {
+			a.fail(mysqltypes.Error(1054, pgerror.UndefinedColumn, "Unknown column '%s' in '%s'", from, a.name.Name))
+		}
+		sources = append(sources, from)
+		a.refuseIf(s.IfExists && a.interimName(from) != from, "IF EXISTS of a column whose name goes to another")
+		a.renameColumn(from, a.interimName(from))
+	}
+	for _, s := range clauses {
+		if from, to := columnNames(s); to != "" {
+			a.renameColumn(a.interimName(from), to)
+		}
+		if s.Tp == ast.AlterTableAlterColumn { // MySQL's manual does not say which of the two columns it means.
+			altered := name(s.NewColumns[0].Name.Name)
+			a.refuseIf(slices.Contains(sources, altered) && a.interimName(altered) != altered,
+				"ALTER COLUMN of a name that passes from one column to another")
+		}
+	}
+}
+
+// interimName returns the name under which a column makes way for another, or its own if it need not.
+func (a *alteration) interimName(column string) string {
+	if slices.Contains(a.targets, column) {
+		return column + " (old)"
+	}
+	return column
 }
 
 func (a *alteration) renameColumn(from, to string) {
