@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -280,7 +281,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 			ts[i] = widenedType(b.valueOfColumn(&left.columns[i]))
 		}
 	}
-	if err := b.convertColumns(left, ts); err != nil {
+	if err := cmp.Or(b.convertColumns(left, ts), b.traceWidening(union, ts)); err != nil {
 		return nil, err
 	}
 	if err := b.nameColumns(left, t); err != nil {

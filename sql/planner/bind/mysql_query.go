@@ -103,6 +103,22 @@ func widenedType(x plan.Scalar) *types.T {
 	return x.Type()
 }
 
+// traceWidening makes the deparser print the casts of a recursive query's first term to its widened types ts. Stored
+// SQL is in PostgreSQL's dialect, which would keep the narrow ones.
+func (b *binder) traceWidening(union *parser.SetOperation, ts []*types.T) (err error) {
+	first, _ := union.Left.(*parser.Select)
+	if b.trace == nil || !union.LooseCoercion || b.trace.selects[first] == nil {
+		return nil
+	}
+	for i := 0; i < len(ts) && err == nil; i++ {
+		target := &b.trace.selects[first].targets[i]
+		if !isUnknown(target.value) && target.value.Type().OID != ts[i].OID {
+			target.value, err = b.mustCoerce(target.value, ts[i], types.ExplicitCast, parser.NoPosition)
+		}
+	}
+	return err
+}
+
 // storeColumns converts the columns of a query to the types ts, as an assignment in MySQL mode would.
 func (b *binder) storeColumns(q *query, ts []*types.T) error {
 	p := b.NewProjector(q.node)
