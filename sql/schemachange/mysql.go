@@ -141,6 +141,22 @@ func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) e
 	return env.catalog.Write(ctx, t)
 }
 
+// isMisfit reports whether an error says that a definition does not fit the schema, as opposed to a failure of the
+// statement itself, such as a conflict or a lack of memory.
+func isMisfit(err error) bool {
+	classes := []string{"0A", "21", "22", "2B", "3D", "3F", "42", "54"}
+	return err != nil && slices.Contains(classes, pgerror.Code(err)[:2])
+}
+
+// hasChanged reports whether the transaction has created or changed the relation with a name. It takes no lock.
+func (env *Env) hasChanged(ctx context.Context, schema, name string) (bool, error) {
+	r, err := env.catalog.Unlocked().Relation(ctx, catalog.Name{Schema: schema, Object: name})
+	if isMisfit(err) {
+		return false, nil
+	}
+	return r != nil && r.Head().Uncommitted, err
+}
+
 // resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
 func (env *Env) resolveDangling(ctx context.Context) error {
 	relations, err := env.catalog.Newest().Find(ctx, catalog.Dangling())
@@ -165,13 +181,19 @@ func (env *Env) resolveDangling(ctx context.Context) error {
 }
 
 // resolveForeignKey turns an unresolved foreign key into a real one if its referenced table exists. Like MySQL, it does
-// not validate the existing rows.
+// not validate the existing rows. So that a key cannot hold up other DDL, that of another role is tried only if the
+// statement has changed the referenced table, and a key that does not fit fails only such a statement of its owner.
 func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catalog.UnresolvedForeignKey) error {
+	isOwn := t.Owner == env.auth.user
+	isDue, err := env.hasChanged(ctx, k.Schema, k.Table)
+	if err != nil || !(isOwn || isDue) {
+		return err
+	}
 	referenced, err := env.catalog.Relation(ctx, catalog.Name{Schema: k.Schema, Object: k.Table})
 	if referenced == nil || err != nil {
 		return err
 	}
-	if t.Owner != env.auth.user {
+	if !isOwn {
 		// The key must not borrow the privileges of the role that happens to run this statement.
 		owner, err := env.catalog.Rights(ctx, t.Owner)
 		if err != nil || !owner.May(referenced, catalog.MayReference) {
@@ -195,7 +217,13 @@ func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catal
 		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table},
 	}
 	setActions(key, k.OnDelete, k.OnUpdate)
-	if _, err := c.makeForeignKey(ctx, key); err != nil {
+	_, err = c.makeForeignKey(ctx, key)
+	if isMisfit(err) && !(isOwn && isDue) {
+		env.report.notice(pgerror.SuccessfulCompletion, "a foreign key of table %q does not fit %q, and has no effect",
+			t.Name, k.Table)
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	if err := env.catalog.Write(ctx, n); err != nil {

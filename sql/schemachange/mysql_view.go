@@ -16,7 +16,9 @@ import (
 
 // In MySQL, a view refers to tables and columns by name. A statement of that dialect that drops, renames or changes one
 // therefore makes its views Orphaned first. At its end, and at the end of each later one, the user's orphaned views are
-// bound again. Those of other roles wait for their owners, because the user could otherwise choose what they read.
+// bound again. Those of other roles wait for their owners, because the user could otherwise choose what they read. A
+// superuser or a member of the owner also binds them, but only with a statement that changes what they read, so that a
+// view cannot hold up unrelated DDL. A view that does not fit stays Orphaned, and never makes the statement fail.
 //
 // A view's stored query has the conversions that the old types required, so its Source is preferred. The names in that
 // are not qualified, so the result counts only if it names the same objects as before. Another role may have created
@@ -104,11 +106,30 @@ func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []m
 	return reads, nil
 }
 
-// orphanedViews returns the Orphaned views that the user owns.
-func (env *Env) orphanedViews(ctx context.Context) ([]*catalog.View, error) {
+// orphanedViews returns the Orphaned views that the statement tries to bind again. Those that release 0.1.0 has
+// orphaned are never among them, because it has not recorded the types for which their conversions were chosen.
+func (env *Env) orphanedViews(ctx context.Context) (views []*catalog.View, _ error) {
 	relations, err := env.catalog.Newest().Find(ctx, catalog.Dangling())
-	views := catalog.Only[*catalog.View](relations)
-	return slices.DeleteFunc(views, func(v *catalog.View) bool { return v.Orphaned == "" || !env.owns(v) }), err
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range catalog.Only[*catalog.View](relations) {
+		if v.Orphaned == "" || v.Source == nil || !env.owns(v) {
+			continue
+		}
+		isDue := v.Owner == env.auth.user || slices.Contains(env.dialect.orphans, v.ID)
+		for _, read := range v.Source.Reads {
+			if !isDue && read.Object == 0 {
+				if isDue, err = env.hasChanged(ctx, read.Schema, read.Relation); err != nil {
+					return nil, err
+				}
+			}
+		}
+		if isDue {
+			views = append(views, v)
+		}
+	}
+	return views, nil
 }
 
 // rebindOrphanedViews makes those views usable again whose queries can be bound. They may read each other.
@@ -177,8 +198,12 @@ func (env *Env) rebindOrphanedView(ctx context.Context, old *catalog.View) (bool
 	if mayChange, err := env.prepareNewColumns(ctx, old, n); !mayChange || err != nil {
 		return false, err
 	}
-	err = env.changeFields(ctx, fieldChange{old: old, changed: n}, func() error { return env.catalog.Write(ctx, n) })
-	if pgerror.Code(err) == pgerror.FeatureNotSupported { // A table stores rows of the view's type.
+	isWritten := false
+	err = env.changeFields(ctx, fieldChange{old: old, changed: n}, func() error {
+		isWritten = true
+		return env.catalog.Write(ctx, n)
+	})
+	if !isWritten && isMisfit(err) { // For example, a table stores rows of the view's type.
 		return false, nil
 	}
 	return true, err
@@ -221,24 +246,15 @@ func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View,
 		return nil, err
 	}
 	reads, err := env.readsOf(ctx, bound.Query)
-	if err != nil || !mayRead(v.Source, reads) {
+	if err != nil || !slices.Equal(reads, v.Source.Reads) { // Its conversions suit only the old types.
 		return nil, err
 	}
 	return bound, nil
 }
 
-// mayRead reports whether the printed query of an orphaned view has kept its meaning. Its conversions suit only the old
-// types. Release 0.1.0 has recorded no source, so its orphans may read any relations, but must use nothing else.
-func mayRead(source *catalog.ViewSource, reads []mysqltypes.Read) bool {
-	if source == nil {
-		return !slices.ContainsFunc(reads, func(r mysqltypes.Read) bool { return r.Object != 0 })
-	}
-	return slices.Equal(reads, source.Reads)
-}
-
 // bindSource is like bindIfPossible for the source of a view, which must read and return the same columns as before.
 func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*catalog.View, error) {
-	if source == nil || source.Text == "" {
+	if source.Text == "" {
 		return nil, nil
 	}
 	statements, err := mysql.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
@@ -284,10 +300,14 @@ func (env *Env) restoreDialect(ctx context.Context, v *catalog.View, text string
 		return err
 	}
 	bound, err := env.bindSource(ctx, source)
-	if bound != nil && bound.Query == v.Query {
-		v.Source = source
+	if bound == nil || bound.Query != v.Query {
+		return err
 	}
-	return err
+	v.Source = source
+	for i := range v.Columns { // Only the source tells the scale of a computed decimal.
+		v.Columns[i].Type = bound.Columns[i].Type
+	}
+	return nil
 }
 
 func isStar(t parser.Target) bool {
@@ -318,7 +338,7 @@ func expandStar(query parser.Query, columns []string) {
 // bindIfPossible is like bindView, but returns nil if the query does not fit the present schema.
 func (env *Env) bindIfPossible(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
 	v, err := env.withoutPositions().bindView(ctx, s)
-	if err != nil && slices.Contains([]string{"0A", "22", "3F", "42", "54"}, pgerror.Code(err)[:2]) {
+	if isMisfit(err) {
 		return nil, nil
 	}
 	return v, err
