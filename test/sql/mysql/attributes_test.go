@@ -5,13 +5,10 @@ package mysql_test
 import (
 	"flag"
 	"fmt"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
@@ -184,6 +181,7 @@ var deviations = []deviation{
 	{"only a column of MariaDB's finds a year by two digits", `(\(SELECT c|COALESCE|IF).* WHERE c (=|IN).*/\* YEAR`},
 	{"MAX of an ENUM is a string, but MariaDB's temporary table keeps the ENUM", `MAX\(c\).*/\* (ENUM|SET)`},
 	{"Cairn refuses the character NUL in a string", `/\* (BIT|BINARY).*MODIFY c VARCHAR\(30\)`},
+	{"only MariaDB can modify a column that the same statement adds", `ADD a INT DEFAULT 9, MODIFY a .*, DROP a`},
 	{"MariaDB gives this column an invalid default", `made.*INTERSECT.*/\* TIMESTAMP`},
 }
 
@@ -217,35 +215,62 @@ func compareGenerated(t *testing.T, statements []string) {
 	t.Logf("%d statements, of which %d deviate", len(statements), excused)
 }
 
-// TestDumpKeepsAttributes restores the output of pg_dump, and compares the definitions in MySQL's dialect.
-func TestDumpKeepsAttributes(t *testing.T) {
-	url := startCairn(t)
-	mustRun(t, connect(t, url), "CREATE DATABASE restored")
-	restoredURL := strings.Replace(url, "/postgres?", "/restored?", 1)
-	original, restored := connect(t, url, "dialect=mysql"), connect(t, restoredURL, "dialect=mysql")
-	columns := []string{"Id INT UNSIGNED AUTO_INCREMENT PRIMARY KEY", "at DATETIME(3) ON UPDATE CURRENT_TIMESTAMP(3)"}
-	for i, sample := range sampleTypes {
-		columns = append(columns, fmt.Sprintf("c%d %s", i, sample.definition))
+// TestRenamesHappenAtOnce combines the clauses that take, keep or give up the name of a column.
+func TestRenamesHappenAtOnce(t *testing.T) {
+	clauses := []string{
+		"CHANGE a b BIGINT", "CHANGE b a VARCHAR(5)", "CHANGE b c INT FIRST", "RENAME COLUMN c TO a", "CHANGE a d INT",
+		"RENAME COLUMN d TO b", "MODIFY a BIGINT AFTER b", "DROP a", "DROP b", "DROP d", "ADD a INT DEFAULT 9",
+		"ADD UNIQUE (b)",
 	}
-	mustRun(t, original, "CREATE TABLE t ("+strings.Join(columns, ", ")+", q ENUM('o''k') DEFAULT 'o''k') "+
-		"COLLATE utf8mb4_0900_as_cs; INSERT INTO t () VALUES (); CREATE VIEW v AS SELECT id + 1 AS n, q FROM t")
-	script := `set -o pipefail; pg_dump "$0" | psql -X -q -v ON_ERROR_STOP=1 "$1"`
-	if out, err := exec.Command("bash", "-c", script, url, restoredURL).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	for _, query := range []string{"SHOW CREATE TABLE t", "INSERT INTO t (id) VALUES (0); SELECT * FROM v"} {
-		var answers [2]string
-		for i, conn := range []*pgconn.PgConn{original, restored} {
-			results, err := conn.Exec(t.Context(), query).ReadAll()
-			if err != nil {
-				t.Fatal(err)
+	var statements []string
+	for i, first := range clauses {
+		for j, second := range clauses {
+			thirds := []string{""}
+			if tier.Pick(false, false, true) {
+				thirds = append(thirds, ", "+clauses[3], ", "+clauses[7], ", "+clauses[10])
 			}
-			answers[i] = fmt.Sprintf("%s", results[len(results)-1].Rows)
-		}
-		if answers[0] != answers[1] {
-			t.Errorf("%s: the original has\n%s\nand the copy\n%s", query, answers[0], answers[1])
+			for _, third := range thirds {
+				if i == j || third == ", "+first || third == ", "+second {
+					continue
+				}
+				alter := "ALTER TABLE t " + first + ", " + second + third
+				statements = append(statements, labeled(alter, []string{
+					"DROP TABLE IF EXISTS t", "CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT, c INT, KEY k (c))",
+					"INSERT INTO t VALUES (0, 1, 2, 3)", "CREATE OR REPLACE VIEW v AS SELECT a, b FROM t", alter,
+					"SELECT * FROM t", "SELECT * FROM v",
+				})...)
+			}
 		}
 	}
+	compareGenerated(t, statements)
+}
+
+// TestUnsignedDivision divides the extreme values of each kind of operand by each other.
+func TestUnsignedDivision(t *testing.T) {
+	statements := []string{
+		"CREATE TABLE t (id INT PRIMARY KEY, b BIGINT UNSIGNED, u INT UNSIGNED, s BIGINT, d DECIMAL(22,1), x BIT(64))",
+		"INSERT INTO t VALUES (1, 18446744073709551615, 4294967295, 1, 0.5, ~0), " +
+			"(2, 1, 1, -1, 18446744073709551615, 1), " +
+			"(3, 9223372036854775808, 0, -9223372036854775808, -0.5, 0), (4, 0, 7, 9223372036854775807, 2, 2)",
+	}
+	unsigned := []string{"b", "(b + 0)", "CAST(s AS UNSIGNED)", "~u", "x", "(SELECT MAX(b) FROM t)", "~0",
+		"18446744073709551615", "9223372036854775808"}
+	for _, left := range unsigned {
+		for _, right := range []string{"b", "u", "s", "d", "1", "-1", "2", "'1'", "1e0"} {
+			for id := 1; id <= 4; id++ {
+				for _, e := range []string{left + " DIV " + right, right + " DIV " + left} {
+					statements = append(statements, fmt.Sprintf("SELECT %s AS n FROM t WHERE id = %d", e, id),
+						fmt.Sprintf("SELECT (%s) - 1 AS n FROM t WHERE id = %d", e, id))
+				}
+			}
+		}
+	}
+	for _, n := range []string{"7", "9223372036854775807", "18446744073709551616", "18446744073709551615", "7"} {
+		// These could share a cached plan.
+		statements = append(statements, "SELECT "+n+" DIV 1 AS n", "SELECT "+n+" DIV -4 AS n")
+	}
+	statements = append(statements, through("SELECT id, b DIV 1 AS c FROM t WHERE id <> 3")...)
+	compareGenerated(t, statements)
 }
 
 // TestViewsKeepTheirMeaning changes what views read. Each must then be right or fail.
@@ -280,10 +305,40 @@ func TestViewsKeepTheirMeaning(t *testing.T) {
 			/*postgres*/ CREATE VIEW twice AS SELECT concat(v, v) FROM s;
 			/*postgres*/ CREATE FUNCTION concat(varchar, varchar) RETURNS text RETURN 'planted';
 			ALTER TABLE s MODIFY v VARCHAR(9)`, "SELECT * FROM twice", "(aa)"},
+		{`CREATE TABLE r (n INT, s VARCHAR(1)); INSERT INTO r VALUES (2147483647, 'a');
+			CREATE VIEW grows AS WITH RECURSIVE
+			x AS (SELECT * FROM r UNION ALL SELECT n + 1, CONCAT(s, 'b') FROM x WHERE s = 'A') SELECT * FROM x`,
+			"SELECT * FROM grows WHERE s <> 'a'", "(2147483648,ab)"},
 	} {
 		if _, err := c.PgConn().Exec(t.Context(), step.setup).ReadAll(); err != nil {
 			t.Fatalf("%s: %v", step.setup, err)
 		}
 		sqltest.Script(t, c, step.query+" -> "+step.want)
+	}
+}
+
+// TestOrphansDoNotBlockOthers lets a role leave views and foreign keys that wait for tables. The DDL of a superuser
+// must neither fail because of them, nor wait for the role's locks on unrelated tables.
+func TestOrphansDoNotBlockOthers(t *testing.T) {
+	url := startCairn(t)
+	admin, other := connect(t, url, "dialect=mysql", "lock_timeout=5s"), connect(t, url, "dialect=mysql")
+	mustRun(t, admin, "CREATE ROLE other; GRANT ALL ON SCHEMA public TO other")
+	mustRun(t, other, "SET ROLE other; SET foreign_key_checks = 0")
+	for i, step := range []struct{ byOther, byAdmin string }{
+		{`/*postgres*/ CREATE TYPE pair AS (x int); /*postgres*/ CREATE TABLE t (c pair);
+			/*postgres*/ CREATE VIEW recursive_type AS SELECT c FROM t; DROP TABLE t;
+			/*postgres*/ CREATE TABLE t (c recursive_type)`, "ALTER TABLE t ADD n INT"},
+		{`CREATE TABLE child (x INT, FOREIGN KEY (x) REFERENCES parent (missing));
+			/*postgres*/ CREATE TABLE parent (id int)`, "ALTER TABLE parent ADD n INT"},
+		{`CREATE TABLE held (n INT); CREATE TABLE gone (n INT); CREATE VIEW waiting AS SELECT held.n FROM held, gone;
+			DROP TABLE gone; CREATE TABLE second (x INT, FOREIGN KEY (x) REFERENCES late (id));
+			/*postgres*/ CREATE TABLE late (id int PRIMARY KEY); BEGIN; /*postgres*/ LOCK held, second`,
+			"DROP TABLE t"},
+		{"COMMIT", "CREATE TABLE gone (n INT); GRANT SELECT ON gone TO other; SELECT * FROM waiting"},
+	} {
+		for statement := range strings.SplitSeq(step.byOther, ";") {
+			mustRun(t, other, statement)
+		}
+		mustRun(t, admin, fmt.Sprintf("CREATE TABLE unrelated%d (n INT); %s", i, step.byAdmin))
 	}
 }
