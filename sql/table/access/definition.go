@@ -6,7 +6,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 // Printer prints the definition of an index as PostgreSQL does.
@@ -115,7 +114,10 @@ func parameterList(parameters []string) string {
 	for i, setting := range parameters {
 		name, value, _ := strings.Cut(setting, "=")
 		if types.QuoteIdentifier(value) != value {
-			value = strings.TrimSpace(functions.QuoteLiteral(value))
+			value = "'" + strings.ReplaceAll(value, "'", "''") + "'"
+		}
+		if strings.Contains(value, `\`) { // This form does not depend on standard_conforming_strings.
+			value = "E" + strings.ReplaceAll(value, `\`, `\\`)
 		}
 		settings[i] = name + "=" + value
 	}
