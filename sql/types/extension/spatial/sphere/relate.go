@@ -117,18 +117,18 @@ func (s Surface) Nearest(l limit.Limiter, a, b *Shape) (from, to spatial.Vertex,
 			best, search.reach = arc{from, from}, 0
 		case shortest == longest:
 			best, search.reach = arc{from, to}, angle
-		case best != arc{from, to}:
-			if d := s.Between(vertexOf(from), vertexOf(to)); !(d >= least) {
+		default:
+			if d := s.estimate(from, to); !(d >= least) {
 				best, least, search.reach = arc{from, to}, d, s1.Angle(d/shortest)
 			}
 		}
 	}
 	if shortest != longest {
 		// The reach is too wide by a share of the distance, which can exceed the size of the shapes. This bound is too
-		// low only by a share of the radii, but it needs a geodesic.
+		// low only by a share of the radii.
 		search.skips = func(t, u *capTree, gap s1.Angle) bool {
 			return gap.Radians()*longest > least &&
-				s.Between(vertexOf(t.center), vertexOf(u.center))-(t.radius+u.radius).Radians()*longest > least
+				s.estimate(t.center, u.center)-(t.radius+u.radius).Radians()*longest > least
 		}
 	}
 	search.run(a.caps(), b.caps())

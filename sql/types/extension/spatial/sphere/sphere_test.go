@@ -67,8 +67,20 @@ func TestNearestOnSpheroid(t *testing.T) {
 			}
 		}
 		from, to, err := surface.Nearest(limit.None, a, b)
-		if got := surface.Between(from, to); err != nil || math.Abs(got-want) > 1e-7 {
+		if got := surface.Between(from, to); err != nil || math.Abs(got-want) > 6e-5*want {
 			t.Fatalf("around %v with flattening 1/%g: got %g, want %g: %v", center, inverse, got, want, err)
+		}
+	}
+}
+
+func TestEstimate(t *testing.T) {
+	r := rand.New(rand.NewPCG(tier.Seed(t), 3))
+	earth := SurfaceOf(spatial.Spheroid{Radius: 6378137, InverseFlattening: 298.257223563}, false)
+	for range 20000 {
+		a := spatial.Vertex{X: r.Float64()*360 - 180, Y: r.Float64()*180 - 90}
+		b := earth.Travel(a, []float64{10, 1e5, 2e7}[r.IntN(3)]*(0.01+r.Float64()), 2*math.Pi*r.Float64())
+		if got, want := earth.estimate(pointOf(a), pointOf(b)), earth.Between(a, b); !(math.Abs(got-want) < 3e-5*want) {
+			t.Fatalf("from %v to %v: got %g, want %g", a, b, got, want)
 		}
 	}
 }

@@ -32,6 +32,19 @@ func (s Surface) radii() (shortest, longest float64) {
 	return min(a*ratio*ratio, a/ratio), max(a*ratio*ratio, a/ratio)
 }
 
+// estimate is like Between for two different points, within 0.003%. On the Earth it is much faster, because it uses
+// the formula of Andoyer, which is linear in the flattening. That fails near the antipodes.
+func (s Surface) estimate(p, q s2.Point) float64 {
+	sin, f := p.Cross(q.Vector).Norm(), s.ellipsoid.Flattening()
+	angle := math.Atan2(sin, p.Dot(q.Vector))
+	if angle > 2.5 || math.Abs(f) > 1.0/290 {
+		return s.Between(vertexOf(p), vertexOf(q))
+	}
+	chord, sum := p.Sub(q.Vector), p.Add(q.Vector)
+	excess := (angle+3*sin)*chord.Z*chord.Z/chord.Norm2() + (angle-3*sin)*sum.Z*sum.Z/sum.Norm2()
+	return s.ellipsoid.Radius() * (angle - f/2*excess)
+}
+
 // Between returns the length of the shortest way between two points.
 func (s Surface) Between(a, b spatial.Vertex) (length float64) {
 	if s.ellipsoid.Flattening() == 0 {
