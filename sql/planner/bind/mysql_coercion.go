@@ -277,6 +277,11 @@ func (b *binder) alternatives(
 		if list, err = b.convertAll(list, class); err != nil {
 			return a, err
 		}
+		for i, t := 0, widestFraction(list); t != nil && i < len(list); i++ {
+			if list[i], err = b.mustCoerce(list[i], t, types.ExplicitCast, parser.NoPosition); err != nil {
+				return a, err
+			}
+		}
 	}
 	if a.list, a.t, err = b.unify(what, list, at); err != nil {
 		return a, err

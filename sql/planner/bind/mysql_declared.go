@@ -65,6 +65,27 @@ func commonDeclaredType(list []plan.Scalar) (common *mysqltypes.ColumnType) {
 	return common
 }
 
+// widestFraction returns the type of a choice among times of one type: that with the most digits of a second. They
+// decide how the result reads as a number or a string. It returns nil for other values, or if the digits are unknown.
+func widestFraction(list []plan.Scalar) (widest *types.T) {
+	for _, x := range list {
+		if k, ok := x.(*plan.Constant); ok && k.Value.Null && isTypeless(x) {
+			continue
+		}
+		t := x.Type()
+		if !classOf(x).IsTemporal() || t.Typmod < 0 || t.Domain != 0 || (widest != nil && widest.OID != t.OID) {
+			return nil
+		}
+		if widest != nil && widest.Typmod>>16 != t.Typmod>>16 { // These are intervals with different fields.
+			return nil
+		}
+		if widest == nil || t.Typmod > widest.Typmod {
+			widest = t
+		}
+	}
+	return widest
+}
+
 // declareResult gives the result of a call the declared type that follows from its arguments.
 func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.Scalar) (plan.Scalar, error) {
 	if len(arguments) == 0 {
@@ -77,6 +98,9 @@ func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.S
 		choices := slices.Concat(arguments[:1], arguments[min(2, len(arguments)):]) // The third is a default.
 		if common := commonDeclaredType(choices); common != nil {
 			return b.declaredAs(common, x), nil
+		}
+		if t := widestFraction(choices); t != nil && classOf(x) == mysqltypes.ClassOf(t) {
+			return b.mustCoerce(x, x.Type().WithTypmod(t.Typmod), types.ExplicitCast, parser.NoPosition)
 		}
 	case "abs", "ceil", "ceiling", "floor", "round", "truncate", "mod":
 		if isUnsigned(arguments[0]) && !slices.ContainsFunc(arguments, isFractional) {

@@ -182,7 +182,9 @@ var deviations = []deviation{
 	{"MAX of an ENUM is a string, but MariaDB's temporary table keeps the ENUM", `MAX\(c\).*/\* (ENUM|SET)`},
 	{"Cairn refuses the character NUL in a string", `/\* (BIT|BINARY).*MODIFY c VARCHAR\(30\)`},
 	{"only MariaDB can modify a column that the same statement adds", `ADD a INT DEFAULT 9, MODIFY a .*, DROP a`},
-	{"MariaDB gives this column an invalid default", `made.*INTERSECT.*/\* TIMESTAMP`},
+	{"MariaDB gives this column an invalid default", `made.*INTERSECT.*/\* (TIMESTAMP|DATE)`},
+	{"MariaDB drops the sign of a computed TIME", `c [-+] \d AS n .*(COALESCE|NULLIF)\(.*/\* TIME \*/`},
+	{"MySQL rounds the fraction of a second, and MariaDB cuts it off", `/\* DATETIME\(2\) : .*MODIFY c BIGINT`},
 }
 
 // displayWidth matches a type with a width, which MySQL 8 no longer shows.
