@@ -85,7 +85,7 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 		d, err = x.atSnapshot(ctx, t)
 	}
 	if err == nil {
-		err = x.checkHolds()
+		err = x.checkHolds(true)
 	}
 	if err != nil || d == nil {
 		return nil, err

@@ -50,23 +50,24 @@ func (x *Transaction) checkTerm() error {
 	if x.term < x.manager.RejoinedIn() && x.txn.HasWrites() {
 		return pgerror.New(pgerror.SerializationFailure, "the transaction was aborted while its node was cut off")
 	}
-	if err := x.checkHolds(); err != nil {
-		return err
+	if x.checkHolds(true) == nil {
+		x.term = term
+		return nil
 	}
-	x.term = term
-	return nil
+	return x.checkHolds(x.txn.HasWrites())
 }
 
-// checkHolds is the part of checkTerm that compares the tables. Each lookup of a table calls it too, so that a
-// statement never combines the versions from before and after a gap in the lease.
-func (x *Transaction) checkHolds() error {
+// checkHolds is the part of checkTerm that compares the tables. Unless all is set, it skips those that have only been
+// read. Each lookup of a table checks all, so that a transaction never combines the versions from before and after a
+// gap in the lease.
+func (x *Transaction) checkHolds(all bool) error {
 	if x.deadline == 0 || x.term == x.manager.term.Load() {
 		return nil
 	}
-	current, writes := x.manager.current.Load(), x.txn.HasWrites()
+	current := x.manager.current.Load()
 	for _, h := range x.copyHolds() {
-		if !writes && h.modes.weak() <= AccessShare {
-			continue // A snapshot needs no lock.
+		if !all && h.modes.weak() <= AccessShare {
+			continue
 		}
 		if d := current.byID.get(h.id); h.first != 0 && !x.HasSchemaLock(h.id) &&
 			(d == nil || d.Head().Version != h.first) {

@@ -45,3 +45,23 @@ func TestSuspendedStatementSeesOneSchema(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// A transaction that has only read loses its locks too, and must not go on with another schema.
+func TestSuspendedReaderSeesOneSchema(t *testing.T) {
+	c := StartCluster(t, 3, "--cache=64MiB")
+	c.WaitReplicated(t)
+	other, suspended := c.Nodes[0].Connect(t), c.Nodes[2].Connect(t)
+	sqltest.Script(t, other, `CREATE TABLE pairs AS SELECT 1 AS a, 2 AS b -> SELECT 1`)
+	sqltest.Script(t, suspended, `BEGIN -> BEGIN
+		SELECT a FROM pairs -> 1`)
+	c.Nodes[2].Signal(t, syscall.SIGSTOP)
+	wait.Until(t, "the swap", func() bool {
+		_, err := other.Exec(t.Context(), "ALTER TABLE pairs RENAME a TO x; ALTER TABLE pairs RENAME b TO a")
+		return err == nil
+	})
+	c.Nodes[2].Signal(t, syscall.SIGCONT)
+	var a int
+	if err := suspended.QueryRow(t.Context(), "SELECT a FROM pairs").Scan(&a); err == nil && a != 1 {
+		t.Errorf("the column has become %d", a)
+	}
+}
