@@ -144,7 +144,7 @@ func (a *alteration) generateValues(ctx context.Context, column *catalog.Column)
 	}
 	value, err := bind.DomainOf(a.env.binder.storedContext(ctx), b.scalar, column.Type)
 	a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
-	a.set = append(a.set, columnValue{column.ID, value, true})
+	a.set = append(a.set, columnValue{column.ID, bind.Adjusted(value, column), true})
 	return err
 }
 
@@ -294,6 +294,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
+		b.scalar = bind.Adjusted(b.scalar, column)
 		if plan.Volatility(b.scalar) == 'v' {
 			a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
 			a.set = append(a.set, columnValue{id, b.scalar, false})

@@ -301,7 +301,7 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	case parser.ModifyColumn:
 		return a.modifyColumn(ctx, c)
 	case parser.MoveColumn:
-		return a.moveColumn(c)
+		return a.moveColumn(ctx, c)
 	case parser.DropKey:
 		return a.dropKey(ctx, c)
 	case parser.RenameKey:

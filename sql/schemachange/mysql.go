@@ -199,6 +199,10 @@ func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catal
 		if err != nil || !owner.May(referenced, catalog.MayReference) {
 			return err
 		}
+		schema, err := env.catalog.SchemaNamed(ctx, k.Schema)
+		if err != nil || schema == nil || !owner.May(schema, catalog.MayUse) {
+			return err
+		}
 	}
 	n, err := env.objects.lockTable(ctx, t)
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-func (a *alteration) moveColumn(c *parser.AlterCommand) error {
+// moveColumn implements FIRST and AFTER.
+func (a *alteration) moveColumn(ctx context.Context, c *parser.AlterCommand) error {
 	moved, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
@@ -36,10 +37,30 @@ func (a *alteration) moveColumn(c *parser.AlterCommand) error {
 		}
 		place = slices.Index(order, before.ID) + 1
 	}
-	if a.table.Order = slices.Insert(order, place, moved.ID); slices.IsSorted(a.table.Order) {
+	if a.table.VisibleColumns()[place] == moved {
+		return nil
+	}
+	a.table.Order = slices.Insert(order, place, moved.ID)
+	if slices.IsSorted(a.table.Order) {
 		a.table.Order = nil
 	}
-	return nil
+	return a.refuseRowFunctions(ctx)
+}
+
+// refuseRowFunctions fails if a function uses the table's row type, because it may fill the fields by their position.
+func (a *alteration) refuseRowFunctions(ctx context.Context) error {
+	row, err := a.env.typeOf(ctx, a.table)
+	if err != nil {
+		return err
+	}
+	uses, err := a.env.usesOf(ctx, row, (*catalog.Type).Contains)
+	for _, u := range uses {
+		if f, ok := u.user.(*catalog.Function); ok {
+			return pgerror.Unsupported("moving a column of a table whose row type a function uses").
+				WithHint("Drop %s first, and create it again afterwards.", catalog.Describe(f))
+		}
+	}
+	return err
 }
 
 // renameInDialect updates the attributes that refer by name to a column that has been renamed, because its old name may
@@ -112,6 +133,11 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 	same := from.Equal(to) && from.CollatesLike(to)
 	if !reflect.DeepEqual(before, &now) {
 		if err := a.refuseStaleMembers(column); err != nil {
+			return err
+		}
+	}
+	if mysqltypes.Meaning(from) != mysqltypes.Meaning(now.Mark(to)) {
+		if err := a.refuseStaleConversions(column); err != nil {
 			return err
 		}
 	}
@@ -204,10 +230,8 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 	return a.env.catalog.Write(ctx, q)
 }
 
-// refuseStaleMembers fails if an expression of the table uses an ENUM or a SET as a number, whose stored or checked
-// results could change with the members.
-func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
-	var all []catalog.StoredSQL
+// expressionsOn returns the checks, generation expressions and index expressions that use a column.
+func (a *alteration) expressionsOn(column *catalog.Column) (all []catalog.StoredSQL) {
 	for _, k := range a.table.Checks {
 		all = append(all, k.Expr)
 	}
@@ -216,9 +240,24 @@ func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
 			all = append(all, c.Generated, c.Computed)
 		}
 	}
-	for _, sql := range all {
-		isNumbered := strings.Contains(string(sql), mysqltypes.MemberNumber)
-		if column.MySQLType().HasMembers() && isNumbered && sql.UsesColumn(a.table.ID, column.ID) {
+	return slices.DeleteFunc(all, func(sql catalog.StoredSQL) bool { return !sql.UsesColumn(a.table.ID, column.ID) })
+}
+
+// refuseStaleConversions fails if an expression of the table uses a column whose type gets another meaning, because the
+// stored expression has the conversions for the old one.
+func (a *alteration) refuseStaleConversions(column *catalog.Column) error {
+	if len(a.expressionsOn(column)) == 0 {
+		return nil
+	}
+	return pgerror.Unsupported("this change of the type of a column that a check or an index expression uses").
+		WithHint("Drop that first, and add it again afterwards.")
+}
+
+// refuseStaleMembers fails if an expression of the table uses an ENUM or a SET as a number, whose stored or checked
+// results could change with the members.
+func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
+	for _, sql := range a.expressionsOn(column) {
+		if column.MySQLType().HasMembers() && strings.Contains(string(sql), mysqltypes.MemberNumber) {
 			return pgerror.Unsupported("changing an ENUM or SET that a constraint, index or column uses as a number").
 				WithHint("Drop that first, and add it again afterwards.")
 		}
@@ -326,8 +365,9 @@ func (a *alteration) declareColumn(ctx context.Context, c *parser.AlterCommand) 
 	if err != nil {
 		return err
 	}
-	if hasRows {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "option %q can be set only while table %q is empty",
+	if hasRows || len(a.table.Children) > 0 {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"option %q can be set only while table %q has neither rows nor children",
 			mysqltypes.DeclarationOption, a.table.Name).WithHint("Use ALTER TABLE … MODIFY in MySQL's dialect.")
 	}
 	column.Declare(d)

@@ -1,10 +1,10 @@
 package mysql
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/pingcap/tidb/pkg/parser/ast"
+	tidbmysql "github.com/pingcap/tidb/pkg/parser/mysql"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -91,28 +91,53 @@ func (l *lowering) createFunction() parser.Node {
 		Name: function, MySQL: true,
 		RoutineOptions: parser.RoutineOptions{Options: []parser.Option{
 			{Name: "language", Value: "sql"}, {Name: "volatility", Value: "volatile"},
-			{Name: "as", List: []string{"SELECT " + l.source(body+1, len(l.tokens)-1)}},
 		}},
 	}
 	if said := strings.ToUpper(l.source(typeEnd, body)); strings.Contains(said, "DETERMINISTIC") &&
 		!strings.Contains(said, "NOT") {
 		out.Options[1].Value = "stable"
 	}
+	var result mysqltypes.ColumnType
+	declared := map[string]*mysqltypes.ColumnType{}
 	for i, c := range table.Cols {
 		t := l.columnType(c.Name.Name.L, c.Tp)
+		isBinary := t.Storage().IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
+		l.refuseIf(len(c.Options) > 0 || c.Tp.GetCollate() != "" && t.Storage().IsCollatable() || isBinary,
+			"a collation or an attribute of a stored function's parameter or result")
 		if i == 0 {
-			out.Returns = typeName(t.Storage())
-			if class := mysqltypes.ClassOf(t.Storage()); class == mysqltypes.Integer || class == mysqltypes.Decimal {
-				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))",
-					l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
-			}
-		} else {
-			// Declare the parameter with the widest type of its class, such as int8 for any integer type, so that any
-			// value of that class can be passed.
-			out.Parameters = append(out.Parameters, parser.FunctionParameter{
-				Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
-			})
+			out.Returns, result = typeName(t.Storage()), t
+			continue
 		}
+		// Declare the parameter with the widest type of its class, such as int8 for any integer type, so that any
+		// value of that class can be passed.
+		declared[name(c.Name.Name)] = &t
+		out.Parameters = append(out.Parameters, parser.FunctionParameter{
+			Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
+		})
 	}
+	text := result.Declared(l.withDeclaredParameters(body+1, declared))
+	if result.HasMembers() { // The result is an ordinary string.
+		text = "CONCAT(" + text + ")"
+	}
+	out.Options = append(out.Options, parser.Option{Name: "as", List: []string{"SELECT " + text}})
 	return ddlBatch("CREATE FUNCTION", out)
+}
+
+// withDeclaredParameters returns the text from a token on, with each use of a parameter converted to its type.
+func (l *lowering) withDeclaredParameters(first int, declared map[string]*mysqltypes.ColumnType) string {
+	var b strings.Builder
+	for i := first; i < len(l.tokens); i++ {
+		text := l.source(i, i)
+		t := declared[l.identifier(i)]
+		// A parameter can be named like a unit of time.
+		isUnit := l.is(i-2, "EXTRACT|TIMESTAMPADD|TIMESTAMPDIFF") || l.is(i-2, "INTERVAL") && !l.is(i-1, "(|-")
+		if t != nil && !l.is(i-1, ".|AS") && !l.is(i+1, ".|(") && !isUnit {
+			text = t.Declared(text)
+		}
+		if i > first {
+			b.WriteString(l.text[l.tokens[i-1].end:l.tokens[i].begin])
+		}
+		b.WriteString(text)
+	}
+	return b.String()
 }

@@ -58,6 +58,10 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	bounds, isSpecial := special[function]
 	exists, takes := mysqltypes.Takes(function, n)
 	switch {
+	case function == mysqltypes.DeclaredFunction:
+		return &parser.Call{
+			Position: at, Names: []string{function}, Arguments: l.expressions(x.Args), LooseCoercion: true,
+		}
 	case x.Schema.O != "" || !isSpecial && !isBuiltIn(function) && function != ast.JSONMemberOf:
 		return &parser.Call{Position: at, Names: qualified(x.Schema, x.FnName), Arguments: l.expressions(x.Args)}
 	case isSpecial && n >= bounds[0] && n <= bounds[1]:

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // setCall is a call of a set-returning function in a select list.
@@ -42,6 +43,9 @@ type sortKey struct {
 func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if length := b.pathLength(s, e); length != nil {
 		return length, nil
+	}
+	if e.LooseCoercion && len(e.Arguments) == 2 && slices.Equal(e.Names, []string{mysqltypes.DeclaredFunction}) {
+		return b.declaredValue(s, e)
 	}
 	e, err := b.withoutVoidParameters(s, e)
 	if err != nil {

@@ -96,10 +96,12 @@ func (x *insertBinder) readInput(input *plan.Input, hasDefaults bool) error {
 	}
 	p := b.NewProjector(input)
 	for i, c := range x.columns {
-		if !c.Type.HasDomain() && !hasDefaults {
+		given := plan.Scalar(b.Variable(input.Columns[i]))
+		adjusted := Adjusted(given, c)
+		if !c.Type.HasDomain() && !hasDefaults && adjusted == given {
 			continue
 		}
-		v, err := b.checked(b.Variable(input.Columns[i]), c.Type)
+		v, err := b.checked(adjusted, c.Type)
 		if err == nil && hasDefaults {
 			marked := plan.When{Condition: b.Variable(input.Columns[len(x.columns)+i])}
 			marked.Result, err = x.defaultValue(c)

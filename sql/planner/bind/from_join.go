@@ -173,6 +173,9 @@ func (b *binder) joinUsing(
 	}
 	if e.Natural {
 		names = commonNames(left, right)
+	} else if e.LooseCoercion { // MySQL orders the merged columns as the left table does.
+		order := commonNames(left, right)
+		slices.SortStableFunc(names, func(a, b string) int { return slices.Index(order, a) - slices.Index(order, b) })
 	}
 	var merged []relationColumn
 	var on []plan.Scalar

@@ -342,7 +342,10 @@ func (b *binder) assign(v plan.Scalar, c *catalog.Column, at parser.Position) (p
 	if b.asWritten {
 		return b.asDomain(r, v.Type(), c.Type)
 	}
-	return r, nil
+	if b.trace != nil {
+		return r, nil
+	}
+	return Adjusted(r, c), nil
 }
 
 // querySource binds INSERT … SELECT.

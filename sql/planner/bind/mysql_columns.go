@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -72,11 +73,46 @@ func storeCall(v plan.Scalar, c *catalog.Column, tolerant bool) *plan.Call {
 // Stored converts a value for a column that was declared in MySQL's dialect, as an assignment in that dialect does.
 func Stored(v plan.Scalar, c *catalog.Column) plan.Scalar { return storeCall(v, c, false) }
 
+// Adjusted gives a value of a column's type the form that its declared MySQL type requires.
+func Adjusted(v plan.Scalar, c *catalog.Column) plan.Scalar {
+	if c.Dialect == nil || !c.Dialect.Type.Adjusts() {
+		return v
+	}
+	return plan.InternalCall("store", 'i', c.Type, []plan.Scalar{v},
+		c.Dialect.Type.StoreStrictly(c.Name, c.Type, c.Type))
+}
+
+// declaredValue binds mysqltypes.DeclaredFunction.
+func (b *binder) declaredValue(s *scope, e *parser.Call) (plan.Scalar, error) {
+	var t mysqltypes.ColumnType
+	text, ok := e.Arguments[1].(*parser.Constant)
+	if !ok || json.Unmarshal([]byte(text.Text), &t) != nil || t.Validate("") != nil {
+		return nil, b.fail(e.Position, pgerror.InvalidParameterValue, "invalid type for %s", e.Names[0])
+	}
+	v, err := b.scalar(s, e.Arguments[0])
+	if err == nil && isTypeless(v) {
+		v, err = b.textIfUnknown(v, e.Position)
+	}
+	if err != nil {
+		return nil, err
+	}
+	to := t.Storage()
+	if to.IsCollatable() {
+		to = to.CollatedAs(mysqltypes.Text)
+	} else if mysqltypes.ClassOf(to).IsNumber() {
+		v = unrounded(v)
+	}
+	store := t.StoreStrictly(t.String(), v.Type(), to)
+	return plan.InternalCall("store", 's', t.Mark(to), []plan.Scalar{v}, store), nil
+}
+
 // declaredTypeChecks returns range checks for the columns whose declared MySQL type is narrower than the type that
-// stores them.
+// stores them, except for those that keep their stored value.
 func (b *binder) declaredTypeChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
 	for _, r := range row {
-		if c := t.Column(r.Column); c != nil && c.Dialect != nil && c.Dialect.Type.IsNarrower() {
+		c, origin := t.Column(r.Column), &b.Metadata[r.ID-1]
+		isKept := origin.Source != nil && origin.Source.ID == t.ID && origin.Attribute == r.Column
+		if c != nil && c.Dialect != nil && c.Dialect.Type.IsNarrower() && !isKept {
 			checks = append(checks, plan.Check{
 				Name: c.Name,
 				Expr: plan.InternalCall("fits", 's', types.Boolean, []plan.Scalar{b.Variable(r.ID)},

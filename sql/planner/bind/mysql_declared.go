@@ -1,9 +1,11 @@
 package bind
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -240,9 +242,14 @@ func (b *binder) findOriginals(root plan.Node, columns []plan.ResultColumn) {
 			padded.Add(id)
 		}
 	}
+	unionOf := map[plan.ColumnID][2]plan.ColumnID{}
 	var visit func(plan.Node)
 	visit = func(node plan.Node) {
 		switch n := node.(type) {
+		case *plan.SetOperation:
+			for i, id := range n.Columns {
+				unionOf[id] = [2]plan.ColumnID{n.LeftColumns[i], n.RightColumns[i]}
+			}
 		case *plan.CTEScan:
 			for i, id := range n.Columns {
 				copyOf[id] = n.CTE.Columns[i]
@@ -270,14 +277,40 @@ func (b *binder) findOriginals(root plan.Node, columns []plan.ResultColumn) {
 		}
 	}
 	visit(root)
-	for i := range columns {
+	found := map[plan.ColumnID]*catalog.Column{}
+	var find func(plan.ColumnID) *plan.Original
+	find = func(id plan.ColumnID) *plan.Original {
 		original := &plan.Original{}
-		for id := columns[i].ID; id != 0; id = copyOf[id] {
+		for ; id != 0; id = copyOf[id] {
 			original.Padded = original.Padded || padded.Has(id)
 			if m := b.Metadata[id-1]; m.Source != nil {
 				original.Table, original.Column = m.Source, m.Source.Column(m.Attribute)
 			}
+			if sides, ok := unionOf[id]; ok {
+				original.Column = commonColumn(find(sides[0]), find(sides[1]))
+				delete(unionOf, id) // A CTE can be on both sides, at each of many levels.
+				found[id] = original.Column
+			} else if found[id] != nil {
+				original.Column = found[id]
+			}
 		}
-		columns[i].Original = original
+		return original
+	}
+	for i := range columns {
+		columns[i].Original = find(columns[i].ID)
+	}
+}
+
+// commonColumn returns what a set operation keeps of two columns, or nil. That is their type if they have the same,
+// unless it is an ENUM or a SET.
+func commonColumn(left, right *plan.Original) *catalog.Column {
+	l, r := left.Column, right.Column
+	if l == nil || r == nil || l.Dialect == nil || r.Dialect == nil || l.Dialect.Type.HasMembers() ||
+		!reflect.DeepEqual(l.Dialect.Type, r.Dialect.Type) {
+		return nil
+	}
+	return &catalog.Column{
+		NotNull: l.NotNull && r.NotNull && !left.Padded && !right.Padded,
+		Dialect: &catalog.ColumnDialect{Type: l.Dialect.Type},
 	}
 }

@@ -163,10 +163,17 @@ func (t *ColumnType) IsNarrower() bool {
 		return t.Unsigned
 	case "float", "double":
 		return t.Unsigned || t.Length > 0
-	case "", "bit", "json", "char", "varchar", "longtext", "longblob", "date", "datetime":
+	case "", "bit", "json", "varchar", "longtext", "longblob", "date", "datetime":
 		return false
 	}
 	return true
+}
+
+// Adjusts reports whether Store changes some of the values of the storage type that it accepts. For example, it pads a
+// BINARY and sorts the members of a SET. IsNarrower is true for such a type.
+func (t *ColumnType) Adjusts() bool {
+	isRounded := (t.Name == "float" || t.Name == "double") && t.Length > 0
+	return isRounded || t.Name == "year" || t.Name == "char" || t.Name == "binary" || len(t.Members) > 0
 }
 
 // CanUseAssignmentCast reports whether an ordinary assignment cast from the type from to the storage type can be used
@@ -176,10 +183,10 @@ func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
 	switch {
 	case from.OID == types.BooleanOID || storage.OID == types.BooleanOID:
 		return from.OID == storage.OID
-	case t.Name == "year", t.Name == "char", t.Name == "binary", len(t.Members) > 0:
+	case t.Adjusts():
 		return false
 	case to.IsNumber():
-		return class.IsNumber() && (to != Double || t.Length == 0)
+		return class.IsNumber()
 	}
 	return class == to && to != Bits && from.OID != types.BPCharOID
 }
@@ -221,14 +228,32 @@ func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc
 	}
 }
 
-// Check returns a function that validates a stored value. It returns true, or the error that Store would raise.
-func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
-	store := t.Store(column, storage, storage)
+// StoreStrictly is like Store, but a value that does not fit is an error in every statement.
+func (t *ColumnType) StoreStrictly(column string, from, storage *types.T) types.EvalFunc {
+	store := t.Store(column, from, storage)
+	isText := ClassOf(from) == String
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
-		if t.Name == "enum" && values[0].S == "" {
-			return types.Bool(true), nil // INSERT IGNORE stores an invalid member as ''.
+		switch s := values[0].S; {
+		case isText && t.Name == "enum" && s == "": // INSERT IGNORE stores an invalid member as ''.
+			return values[0], nil
+		case isText && t.Name == "char" && len(s) <= t.Length && !strings.HasSuffix(s, " "):
+			return values[0], nil
 		}
-		_, err := store(&types.Context{Location: ctx.Location}, values)
+		return store(&types.Context{Location: ctx.Location, StatementTime: ctx.StatementTime}, values)
+	}
+}
+
+// Check returns a function that validates a value that is about to be stored. It returns true, or the error that Store
+// would raise. A value that Store would change, as a trigger can supply it, is an error too.
+func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
+	store := t.StoreStrictly(column, storage, storage)
+	isExact := t.Adjusts() && ClassOf(storage) != Double
+	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+		stored, err := store(ctx, values)
+		if given := values[0]; err == nil && isExact && !given.Null && (stored.S != given.S || stored.I != given.I) {
+			err = Error(1265, pgerror.InvalidTextRepresentation, "Data truncated for column '%s'", column).
+				WithHint("The type %s needs the value %q.", t, storage.Text(ctx, stored))
+		}
 		return types.Bool(true), err
 	}
 }

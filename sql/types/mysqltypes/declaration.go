@@ -30,7 +30,21 @@ const DeclarationOption = "mysql"
 // Option returns the declaration as an element of pg_attribute.attoptions, which pg_dump copies without quoting it.
 func (d *Declaration) Option() string {
 	text, _ := json.Marshal(d) // It has only strings, integers and Booleans.
-	return DeclarationOption + "='" + strings.ReplaceAll(string(text), "'", "''") + "'"
+	literal := "'" + strings.ReplaceAll(string(text), "'", "''") + "'"
+	if strings.Contains(literal, `\`) { // The meaning must not depend on standard_conforming_strings.
+		literal = "E" + strings.ReplaceAll(literal, `\`, `\\`)
+	}
+	return DeclarationOption + "=" + literal
+}
+
+// DeclaredFunction converts a parameter or the result of a stored function to its declared type. Its arguments are the
+// value and a literal with a ColumnType as JSON.
+const DeclaredFunction = Prefix + "declared"
+
+// Declared returns the text of a call of DeclaredFunction in MySQL's dialect.
+func (t *ColumnType) Declared(expression string) string {
+	text, _ := json.Marshal(t)
+	return DeclaredFunction + "(" + expression + ", " + Quote(string(text)) + ")"
 }
 
 // ParseDeclaration reads the value of DeclarationOption for a column that is stored in the given type. Errors are

@@ -53,7 +53,8 @@ func TestDumpKeepsAttributes(t *testing.T) {
 	for i, sample := range sampleTypes {
 		columns = append(columns, fmt.Sprintf("c%d %s", i, sample.definition))
 	}
-	schema := dumpedSchema + "; CREATE TABLE t (" + strings.Join(columns, ", ") + ", q ENUM('o''k') DEFAULT 'o''k') " +
+	schema := dumpedSchema + "; CREATE TABLE t (" + strings.Join(columns, ", ") + ", q ENUM('o''k') DEFAULT 'o''k', " +
+		`r SET('C:\\temp', '"') DEFAULT '"') ` +
 		"COLLATE utf8mb4_0900_as_cs; INSERT INTO t () VALUES (); CREATE VIEW v AS SELECT id + 1 AS n, q FROM t"
 	probes := dumpProbes
 	for i, sample := range chosenTypes() {

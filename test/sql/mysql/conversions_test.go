@@ -1,0 +1,113 @@
+//go:build integration
+
+package mysql_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+// TestAttributesInFunctions sends each type through a parameter and a result.
+func TestAttributesInFunctions(t *testing.T) {
+	var statements []string
+	for _, sample := range chosenTypes() {
+		if strings.Contains(sample.definition, "COLLATE") {
+			continue
+		}
+		own := append(sample.create("t", ""), "DROP FUNCTION IF EXISTS f", "DROP FUNCTION IF EXISTS g",
+			fmt.Sprintf("CREATE FUNCTION f(x %s) RETURNS %[1]s DETERMINISTIC RETURN x", sample.definition),
+			fmt.Sprintf("CREATE FUNCTION g(x %s) RETURNS INT DETERMINISTIC RETURN x = 'B'", sample.definition),
+			"SELECT id, f(c) AS c FROM t", "SELECT id, CONCAT(f(c), '.') AS s FROM t")
+		if strings.Contains(sample.definition, "INT") {
+			own = append(own, "SELECT f(-1) AS c", "SELECT f(300) AS c")
+		} else if strings.Contains(sample.values, "'b'|") {
+			own = append(own, "SELECT id, g(c) AS n, f(c) = 'B' AS m FROM t")
+		}
+		statements = append(statements, labeled(sample.definition, own)...)
+	}
+	compareGenerated(t, append(statements,
+		"CREATE FUNCTION later(day INT, `d` DATE) RETURNS DATE DETERMINISTIC RETURN d + INTERVAL day DAY",
+		"SELECT later(2, '2020-01-01') AS d"))
+}
+
+// TestEveryWriteAdjusts writes a value that its type changes in each way that does not pass MySQL's INSERT.
+func TestEveryWriteAdjusts(t *testing.T) {
+	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
+	const inPostgres = "/*postgres*/ "
+	sqltest.Script(t, c, `CREATE FUNCTION copy_v() RETURNS trigger AS 'BEGIN new.c = tg_argv[0]; RETURN new; END' `+
+		`LANGUAGE plpgsql -> CREATE FUNCTION
+		SET dialect = mysql -> SET`)
+	for _, sample := range []struct{ definition, given, stored string }{
+		{"YEAR", "70", "1970"}, {"CHAR(4)", "a ", "a"}, {"BINARY(3)", "a", `\x610000`}, {"FLOAT(5,2)", "1.239", "1.24"},
+		{"ENUM('p','q')", "2", "q"}, {"ENUM('p','q')", "Q", "q"}, {"SET('x','y')", "y,x", "x,y"},
+	} {
+		fill := strings.NewReplacer("¤", sample.definition, "§", "'"+sample.given+"'").Replace
+		run := func(statements string) {
+			for statement := range strings.SplitSeq(fill(statements), "; ") {
+				if _, err := c.Exec(t.Context(), statement); err != nil {
+					t.Fatalf("%s: %v", statement, err)
+				}
+			}
+		}
+		check := func(write string) {
+			var got string
+			err := c.QueryRow(t.Context(), inPostgres+"SELECT c::text FROM t", pgx.QueryExecModeExec).Scan(&got)
+			if got != sample.stored {
+				t.Errorf("%s into %s: got %q, %v", write, sample.definition, got, err)
+			}
+		}
+		const create = "DROP TABLE IF EXISTS t; CREATE TABLE t (id INT PRIMARY KEY, c ¤); "
+		const withRow = create + "INSERT INTO t VALUES (1, NULL); "
+		for _, write := range []string{
+			create + inPostgres + "INSERT INTO t VALUES (1, §)",
+			withRow + inPostgres + "UPDATE t SET c = §",
+			withRow + inPostgres + "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET c = §",
+			withRow + inPostgres + "MERGE INTO t USING (VALUES (1)) v ON true WHEN MATCHED THEN UPDATE SET c = §",
+			create + "ALTER TABLE t ALTER c SET DEFAULT §; INSERT INTO t (id) VALUES (1)",
+			withRow + "ALTER TABLE t DROP c; ALTER TABLE t ADD c ¤ DEFAULT §",
+			withRow + "ALTER TABLE t DROP c; ALTER TABLE t ADD c ¤ AS (§) STORED",
+			create + "ALTER TABLE t DROP c; ALTER TABLE t ADD c ¤ AS (§) STORED; INSERT INTO t (id) VALUES (1)",
+			withRow + "ALTER TABLE t MODIFY c VARCHAR(9); UPDATE t SET c = §; ALTER TABLE t MODIFY c ¤",
+		} {
+			run(write)
+			check(write)
+		}
+		run(strings.TrimSuffix(create, "; "))
+		row := strings.NewReader("1\t" + sample.given)
+		if _, err := c.PgConn().CopyFrom(t.Context(), row, "COPY t FROM STDIN"); err != nil {
+			t.Fatal(err)
+		}
+		check("COPY")
+		run(inPostgres + "CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION copy_v(§)")
+		if !strings.HasPrefix(sample.definition, "FLOAT") {
+			sqltest.Script(t, c, "INSERT INTO t VALUES (2, NULL) -> 22P02")
+		}
+	}
+}
+
+// TestStaleExpressionsAreRefused changes a table in the ways that would change the meaning of stored SQL.
+func TestStaleExpressionsAreRefused(t *testing.T) {
+	sqltest.Script(t, cluster.StartSingle(t, t.TempDir()).Connect(t), `SET dialect = mysql -> SET
+		CREATE TABLE t (lo VARCHAR(5), hi VARCHAR(5), n INT, CHECK (lo < hi), CHECK (n - 1 < 5)) -> CREATE TABLE
+		ALTER TABLE t MODIFY lo INT, MODIFY hi INT -> 0A000
+		ALTER TABLE t MODIFY n INT UNSIGNED -> 0A000
+		ALTER TABLE t MODIFY n BIGINT, MODIFY lo VARCHAR(9) -> ALTER TABLE
+		/*postgres*/ CREATE FUNCTION rows_of_t() RETURNS SETOF t RETURN (SELECT t FROM t) -> CREATE FUNCTION
+		ALTER TABLE t MODIFY hi VARCHAR(5) FIRST -> 0A000
+		ALTER TABLE t ADD last INT AFTER n -> ALTER TABLE`)
+}
+
+func TestUnionsKeepTypes(t *testing.T) {
+	compareGenerated(t, []string{
+		"CREATE TABLE o (id INT PRIMARY KEY, b BINARY(3), c CHAR(4), n TINYINT)",
+		"CREATE TABLE u SELECT * FROM o UNION SELECT * FROM o",
+		"INSERT INTO u (id, n) VALUES (2, 300)", "INSERT INTO u (id, b, c) VALUES (1, 'a', 'a ')",
+		"SELECT HEX(b) AS h, LENGTH(c) AS l FROM u", "SELECT * FROM u a JOIN u b USING (c, id)",
+	})
+}
