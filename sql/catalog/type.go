@@ -159,7 +159,11 @@ func (t *Type) IsPartOf(whole *types.T) bool {
 
 // ValueTable returns the table against which a domain's checks are bound. Its only column is named value.
 func (t *Type) ValueTable() *Table {
-	return &Table{Header: Header{Owner: t.Owner}, Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
+	value := t.Base
+	if value.Domain == 0 && !value.Collation.IsDefault() { // As in PostgreSQL, VALUE ignores the domain's COLLATE.
+		value = value.WithCollation(nil, false)
+	}
+	return &Table{Header: Header{Owner: t.Owner}, Columns: []Column{{ID: 1, Name: "value", Type: value}}}
 }
 
 // DefaultOf returns the SQL text of a column's default: its own, or else that of its domain. It returns "" if there is

@@ -108,8 +108,7 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 		digits = max(digits+extra, 1)
 		return appendGeneral(b, f, digits, digits)
 	}
-	if bits == 64 && math.Abs(f) >= 1<<53 && math.Abs(f) < 1e25 ||
-		bits == 32 && math.Abs(f) >= 1<<24 && math.Abs(f) < 1e12 {
+	if math.Abs(f) >= 1<<53 || bits == 32 && math.Abs(f) >= 1<<24 {
 		return appendLargeFloat(b, f, bits, limit)
 	}
 	return appendGeneral(b, f, -1, limit)

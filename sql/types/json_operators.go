@@ -241,7 +241,7 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 	r := v.emptyCopy()
 	index := int64(-1)
 	if v.Kind == JSONArray {
-		i, err := strconv.ParseInt(trimSpace(path[0].S), 10, 32)
+		i, err := strconv.ParseInt(strings.TrimLeft(path[0].S, " \t\n\v\f\r"), 10, 32)
 		if err != nil {
 			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
 				"path element at position %d is not an integer: \"%s\"", position, path[0].S)

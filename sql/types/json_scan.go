@@ -134,7 +134,7 @@ func jsonAt(ctx *Context, s string, path []Datum, unique bool) (_ string, err er
 		}
 		if s[0] != '[' {
 			s, err = jsonField(s, step.S, unique)
-		} else if i, invalid := strconv.ParseInt(trimSpace(step.S), 10, 32); invalid == nil {
+		} else if i, invalid := strconv.ParseInt(strings.TrimLeft(step.S, " \t\n\v\f\r"), 10, 32); invalid == nil {
 			s = jsonElement(s, i)
 		} else {
 			s = ""

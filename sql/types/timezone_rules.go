@@ -94,7 +94,7 @@ func historyOf(abbreviation, zone string) *time.Location {
 	}
 	var periods []zonePeriod
 	const lastYear = 2037 // Stop here, because later transitions only repeat a yearly rule.
-	for at := time.Unix(dawnOfTime, 0).In(location); !at.IsZero() && at.Year() <= lastYear; _, at = at.ZoneBounds() {
+	for at := time.Unix(dawnOfTime, 0).In(location); !at.IsZero() && at.Year() <= lastYear; at = nextPeriod(at) {
 		name, offset := at.Zone()
 		if name == abbreviation && (len(periods) == 0 || periods[len(periods)-1].offset != offset) {
 			periods = append(periods, zonePeriod{at.Unix(), offset})
@@ -109,4 +109,13 @@ func historyOf(abbreviation, zone string) *time.Location {
 		return nil
 	}
 	return history
+}
+
+// nextPeriod returns a time after t up to which its zone keeps its offset, or the zero time if it does so forever.
+func nextPeriod(t time.Time) time.Time {
+	_, end := t.ZoneBounds()
+	if !end.IsZero() && !end.After(t) { // Package time ends the periods of a leap year one day early.
+		return t.Add(24 * time.Hour)
+	}
+	return end
 }

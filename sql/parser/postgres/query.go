@@ -171,6 +171,10 @@ func (c *converter) columnItems(list []*pg.Node) []parser.ColumnDefinitionItem {
 	var out []parser.ColumnDefinitionItem
 	for _, n := range list {
 		d := n.GetColumnDef()
+		if d.GetCollClause() != nil {
+			c.fail(pgerror.Unsupported("COLLATE in a column definition list").
+				WithHint("Apply COLLATE to the column where the query uses it."))
+		}
 		out = append(out, parser.ColumnDefinitionItem{
 			Position: position(d.GetLocation()), Name: d.GetColname(), Type: c.typeName(d.GetTypeName()),
 		})

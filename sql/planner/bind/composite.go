@@ -43,11 +43,23 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 			target = want
 		}
 		for i := range elements {
-			x, err := b.mustCoerce(elements[i], target, types.ExplicitCast, at[i])
+			own := target
+			if from := elements[i].Type(); from.IsCollatable() && target.IsCollatable() {
+				own = target.CollatedAs(from)
+			}
+			x, err := b.mustCoerce(elements[i], own, types.ExplicitCast, at[i])
 			if err != nil {
 				return nil, err
 			}
 			elements[i] = x
+		}
+		// Like any cast, this one keeps the collation of its operands.
+		if slices.ContainsFunc(elements, func(x plan.Scalar) bool { return !x.Type().CollatesLike(target) }) {
+			unified, t, err := b.unify("ARRAY", elements, at)
+			if err != nil {
+				return nil, err
+			}
+			elements, want = unified, want.CollatedAs(t)
 		}
 		return b.fold(&plan.ArrayOf{Elements: elements, T: want, Nested: nested}), nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // maxGroup is the maximum number of members of a JoinGroup. Larger joins are split into nested groups.
@@ -88,7 +89,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	case *plan.DistinctRows:
 		on := plan.ColumnSetOf(x.On...)
 		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
-			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, on))
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, on)) && o.keepsGroups(c, on)
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
@@ -96,7 +97,8 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	case *plan.Window:
 		partition := plan.ColumnSetOf(x.PartitionBy...)
 		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
-			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, partition))
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, partition)) &&
+				o.keepsGroups(c, partition)
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
@@ -120,6 +122,39 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	}
 	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
 		conditions)
+}
+
+// keepsGroups reports whether an expression has the same value for all rows that have equal values in some columns. For
+// example, k = 1 does for a numeric column k, but k::text = '1.0' tells 1.0 from 1.00.
+func (o *optimizer) keepsGroups(s plan.Scalar, keys plan.ColumnSet) bool {
+	keeps := func(list ...plan.Scalar) bool {
+		return !slices.ContainsFunc(list, func(x plan.Scalar) bool { return !o.keepsGroups(x, keys) })
+	}
+	isCompared := func(x plan.Scalar, by *types.Bound, side int) bool {
+		v, ok := plan.StripTextCast(x).(*plan.Variable)
+		return ok && by.Compares != "" && by.Args[side].CollatesLike(v.T) || keeps(x)
+	}
+	switch x := s.(type) {
+	case *plan.And:
+		return keeps(x.Arguments...)
+	case *plan.Or:
+		return keeps(x.Arguments...)
+	case *plan.IsNull:
+		_, isColumn := x.Argument.(*plan.Variable)
+		return isColumn || keeps(x.Argument)
+	case *plan.InList:
+		return isCompared(x.Left, x.Equal, 0) && keeps(x.Items...)
+	case *plan.AnyAll:
+		return isCompared(x.Left, x.Operator, 0) && keeps(x.Array)
+	case *plan.Call:
+		if len(x.Arguments) == 2 {
+			return isCompared(x.Arguments[0], x.Function, 0) && isCompared(x.Arguments[1], x.Function, 1)
+		}
+	}
+	used := plan.ColumnsOf(s)
+	return !slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
+		return keys.Has(id) && o.TypeOf(id).Family != types.IntFamily && !plan.EqualityIsIdentity(o.TypeOf(id))
+	})
 }
 
 func notVolatile(c plan.Scalar) bool { return !plan.IsVolatile(c) }

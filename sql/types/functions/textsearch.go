@@ -183,7 +183,7 @@ func defineTSVectors(d definitions) {
 		})
 	}
 	d.scalar("length(tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.Int(int64(len(a[0].TSVector()))), nil
+		return types.Int(int64(textsearch.VectorLength(a[0].S))), nil
 	})
 	d.scalar("tsvector_cmp(tsvector,tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.TSVector, a[0], a[1]))), nil

@@ -94,6 +94,12 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 			return m.fits(part, begin, end) && m.attempt(func() bool { return m.assignCaptures(part, begin, end) })
 		})
 	case repetition:
+		if n.most == 0 {
+			return true
+		}
+		if n.least == 1 && n.most == unbounded && !m.expression.references {
+			return m.assignLastRound(n, begin, end)
+		}
 		const manyRounds = 256
 		d := division{n, 0, begin, end}
 		if n.most == unbounded && end-begin > manyRounds && m.attempt(func() bool { return m.divideDirectly(d) }) {
@@ -102,6 +108,19 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 		return m.divideRepetition(d)
 	}
 	return true
+}
+
+// assignLastRound assigns the capture groups of x+. PostgreSQL reads that as x*x, so the earlier rounds together take
+// as much or as little as the repetition prefers.
+func (m *matcher) assignLastRound(n *node, begin, end int) bool {
+	defer m.returnTo(m.held)
+	middles := slices.Insert(m.ends(n, begin, end), 0, begin)
+	if n.prefers != shorter {
+		slices.Reverse(middles)
+	}
+	return slices.ContainsFunc(middles, func(middle int) bool {
+		return m.fits(n.parts[0], middle, end) && m.assignCaptures(n.parts[0], middle, end)
+	})
 }
 
 // divideSequence divides the text among the parts of a sequence, starting with part i. The preferences of earlier parts

@@ -88,7 +88,7 @@ func Value(key []byte) []byte { return key[bytes.IndexByte(key, 0)+1:] }
 // Compare returns the order of the whole keys of a and b, or Interrupted.
 func (r *Rules) Compare(statement Interrupter, a, b string) int {
 	r.prepare.Do(r.computeTables)
-	if r.contracts == nil && !r.numeric {
+	if r.contracts == nil || r.isSimple(a) && r.isSimple(b) {
 		order := r.compareASCIIPrefixes(a, b)
 		if order != 0 {
 			return order
@@ -121,9 +121,12 @@ func (o *operand) keyOf(r *Rules, w *worker, s string) []byte {
 func (r *Rules) compareASCIIPrefixes(a, b string) int {
 	// The next character matters too, because an accent can turn a letter into another one.
 	isPlain := func(s string) bool { return s != "" && s[0]|s[min(1, len(s)-1)] < utf8.RuneSelf }
+	isDigit := func(c byte) bool { return c >= '0' && c <= '9' }
 	for isPlain(a) && isPlain(b) {
 		x, y := r.ascii[a[0]].code, r.ascii[b[0]].code
 		switch {
+		case r.numeric && (isDigit(a[0]) || isDigit(b[0])):
+			return 0
 		case x == y:
 			a, b = a[1:], b[1:]
 		case x == 0:

@@ -105,6 +105,14 @@ func (v Vector) Encode() string {
 	return string(b)
 }
 
+// VectorLength returns the number of lexemes in a result of Encode.
+func VectorLength(s string) int {
+	if len(s) < 4 {
+		return 0
+	}
+	return int(binary.BigEndian.Uint32([]byte(s[:4])))
+}
+
 // DecodeVector reads what Encode wrote.
 func DecodeVector(s string) Vector {
 	v, _ := decodeVector(s)

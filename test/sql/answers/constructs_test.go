@@ -113,3 +113,38 @@ func expand(constructs, operators []string) (all []string) {
 	}
 	return slices.Compact(all)
 }
+
+// TestDistinguishingConditions filters groups of equal values by a condition that can tell those apart.
+func TestDistinguishingConditions(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for _, equal := range split("numeric 1.0 1.00¦float8 0 -0¦citext a A¦jsonb 1.0 1.00¦interval PT24H P1D") {
+			words := strings.Fields(equal)
+			c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS pairs; CREATE TABLE pairs (i int, k %s);
+				INSERT INTO pairs VALUES (1, '%s'), (2, '%s')`, words[0], words[1], words[2]))
+			second := c.rows(c.postgres, "SELECT k::text FROM pairs WHERE i = 2")[0]
+			for _, source := range []string{
+				"SELECT k::text AS x, row_number() OVER (PARTITION BY k ORDER BY i) FROM pairs",
+				"SELECT DISTINCT ON (k) k::text AS x, i FROM pairs ORDER BY k, i",
+			} {
+				c.compare("SELECT * FROM ("+source+") s WHERE x = $1 -- "+equal, 1, second)
+			}
+		}
+	})
+}
+
+// TestCollationsInDefinitions uses a collation where a cast or a domain could drop it or impose it.
+func TestCollationsInDefinitions(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.execute(`CREATE TABLE words (k text COLLATE folded); INSERT INTO words VALUES ('a'), ('A');
+			CREATE DOMAIN small AS text COLLATE folded CHECK (VALUE = lower(VALUE) AND VALUE ~ '^\w');
+			CREATE DOMAIN early AS text COLLATE "C" CHECK (VALUE < 'B')`)
+		for _, query := range []string{
+			"SELECT $1::text::small", "SELECT $1::text::early",
+			"SELECT count(*) FROM words WHERE $1 = ANY (ARRAY[k, 'b']::text[])",
+			"SELECT count(DISTINCT ARRAY[[k], [$1]]::varchar(3)[]) FROM words",
+			`SELECT count(*) FROM json_to_record('{"x": "a"}') r (x text COLLATE folded) WHERE x = $1`,
+		} {
+			c.compare(query, 9, split("a¦A¦é"))
+		}
+	})
+}

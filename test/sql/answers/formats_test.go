@@ -92,8 +92,25 @@ func TestLargeFloats(t *testing.T) {
 			"SELECT 2 ^ i, (2 ^ i)::float4 FROM generate_series(20, 90) i",
 			"SELECT (i || 'e' || e)::float4 FROM generate_series(1, 9999999, 7919) i, generate_series(0, 12) e",
 			"SELECT (i || 'e' || e)::float8 FROM generate_series(1, 1e16, 7919000000003) i, generate_series(0, 12) e",
+			"SELECT (i || 'e' || e)::float8 FROM generate_series(1, 1024) i, generate_series(15, 40) e",
 		} {
 			c.compare(query+" ORDER BY 1", 1)
 		}
+	})
+}
+
+func TestZoneAbbreviations(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		names := slices.Concat(c.rows(c.postgres, "SELECT abbrev FROM pg_timezone_abbrevs")...)
+		c.compare("SELECT concat($1::text, ' ', $2::text)::timestamptz", 1000, split("2024-06-01¦2012-12-31"), names)
+	})
+}
+
+// TestCaptures repeats groups whose rounds can divide a text in several ways.
+func TestCaptures(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.compare("SELECT regexp_match($1, concat($2::text, $3::text, $4::text))", 1000,
+			split("¦a¦aaa¦ab ab¦a/b/c"), split(`(a)¦(a+)¦(a*)¦(\w+ ?)¦([^/]*/?)¦(a|aa)¦((a)|b)`),
+			split("*¦+¦?¦{0}¦+?¦*?"), split("¦$¦(b?)"))
 	})
 }
