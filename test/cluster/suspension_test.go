@@ -53,7 +53,7 @@ func TestSuspendedReaderSeesOneSchema(t *testing.T) {
 	other, suspended := c.Nodes[0].Connect(t), c.Nodes[2].Connect(t)
 	sqltest.Script(t, other, `CREATE TABLE pairs AS SELECT 1 AS a, 2 AS b -> SELECT 1`)
 	sqltest.Script(t, suspended, `BEGIN -> BEGIN
-		SELECT a FROM pairs -> 1`)
+		SELECT a FROM pairs -> SELECT 1`)
 	c.Nodes[2].Signal(t, syscall.SIGSTOP)
 	wait.Until(t, "the swap", func() bool {
 		_, err := other.Exec(t.Context(), "ALTER TABLE pairs RENAME a TO x; ALTER TABLE pairs RENAME b TO a")
