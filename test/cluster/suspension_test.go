@@ -51,6 +51,7 @@ func TestSuspendedReaderSeesOneSchema(t *testing.T) {
 	c := StartCluster(t, 3, "--cache=64MiB")
 	c.WaitReplicated(t)
 	other, suspended := c.Nodes[0].Connect(t), c.Nodes[2].Connect(t)
+	witness := c.Nodes[2].Connect(t)
 	sqltest.Script(t, other, `CREATE TABLE pairs AS SELECT 1 AS a, 2 AS b -> SELECT 1`)
 	sqltest.Script(t, suspended, `BEGIN -> BEGIN
 		SELECT a FROM pairs -> SELECT 1`)
@@ -60,6 +61,9 @@ func TestSuspendedReaderSeesOneSchema(t *testing.T) {
 		return err == nil
 	})
 	c.Nodes[2].Signal(t, syscall.SIGCONT)
+	wait.Until(t, "the new schema on the resumed node", func() bool {
+		return sqltest.Run(t, witness, "SELECT x FROM pairs") == "SELECT 1"
+	})
 	var a int
 	if err := suspended.QueryRow(t.Context(), "SELECT a FROM pairs").Scan(&a); err == nil && a != 1 {
 		t.Errorf("the column has become %d", a)
