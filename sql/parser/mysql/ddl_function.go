@@ -1,6 +1,8 @@
 package mysql
 
 import (
+	"encoding/json"
+	"fmt"
 	"strings"
 
 	"github.com/pingcap/tidb/pkg/parser/ast"
@@ -8,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
@@ -98,7 +101,7 @@ func (l *lowering) createFunction() parser.Node {
 		out.Options[1].Value = "stable"
 	}
 	var result mysqltypes.ColumnType
-	declared := map[string]*mysqltypes.ColumnType{}
+	var declared []declaredParameter
 	for i, c := range table.Cols {
 		t := l.columnType(c.Name.Name.L, c.Tp)
 		isBinary := t.Storage().IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
@@ -110,12 +113,18 @@ func (l *lowering) createFunction() parser.Node {
 		}
 		// Declare the parameter with the widest type of its class, such as int8 for any integer type, so that any
 		// value of that class can be passed.
-		declared[name(c.Name.Name)] = &t
+		wide := mysqltypes.ClassOf(t.Storage()).Type()
+		if t.Name == "timestamp" {
+			wide = types.TimestampTZ
+		}
+		l.refuseIf(t.Name == "bit", "a parameter of the type BIT")
+		declared = append(declared, declaredParameter{name(c.Name.Name), t})
 		out.Parameters = append(out.Parameters, parser.FunctionParameter{
-			Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
+			Name: name(c.Name.Name), Type: typeName(wide),
 		})
 	}
-	text := result.Declared(l.withDeclaredParameters(body+1, declared))
+	text := fmt.Sprintf("%s(%s, %s, %s)", mysqltypes.DeclaredFunction, l.source(body+1, len(l.tokens)-1),
+		mysqltypes.Quote(asJSON(result)), mysqltypes.Quote(asJSON(declared)))
 	if result.HasMembers() { // The result is an ordinary string.
 		text = "CONCAT(" + text + ")"
 	}
@@ -123,21 +132,44 @@ func (l *lowering) createFunction() parser.Node {
 	return ddlBatch("CREATE FUNCTION", out)
 }
 
-// withDeclaredParameters returns the text from a token on, with each use of a parameter converted to its type.
-func (l *lowering) withDeclaredParameters(first int, declared map[string]*mysqltypes.ColumnType) string {
-	var b strings.Builder
-	for i := first; i < len(l.tokens); i++ {
-		text := l.source(i, i)
-		t := declared[l.identifier(i)]
-		// A parameter can be named like a unit of time.
-		isUnit := l.is(i-2, "EXTRACT|TIMESTAMPADD|TIMESTAMPDIFF") || l.is(i-2, "INTERVAL") && !l.is(i-1, "(|-")
-		if t != nil && !l.is(i-1, ".|AS") && !l.is(i+1, ".|(") && !isUnit {
-			text = t.Declared(text)
+// declaredCall lowers a call of mysqltypes.DeclaredFunction. An optional third argument lists the parameters that the
+// first one can use.
+func (l *lowering) declaredCall(x *ast.FuncCallExpr) parser.Expression {
+	arguments := x.Args
+	if len(arguments) == 3 {
+		defer func(outer []declaredParameter) { l.declared = outer }(l.declared)
+		list, ok := l.expression(arguments[2]).(*parser.Constant)
+		arguments, l.declared = arguments[:2], nil
+		if !ok || json.Unmarshal([]byte(list.Text), &l.declared) != nil {
+			l.fail(pgerror.Newf(pgerror.InvalidParameterValue, "invalid parameters for %s", x.FnName.L))
 		}
-		if i > first {
-			b.WriteString(l.text[l.tokens[i-1].end:l.tokens[i].begin])
-		}
-		b.WriteString(text)
 	}
-	return b.String()
+	return declaredAs(l.at(x), l.expressions(arguments)...)
+}
+
+func declaredAs(at parser.Position, arguments ...parser.Expression) parser.Expression {
+	names := []string{mysqltypes.DeclaredFunction}
+	return &parser.Call{Position: at, Names: names, Arguments: arguments, LooseCoercion: true}
+}
+
+// A declaredParameter is a parameter of a stored function.
+type declaredParameter struct {
+	Name string                `json:"name"`
+	Type mysqltypes.ColumnType `json:"type"`
+}
+
+// parameterNamed returns the value of the parameter with a name, or nil. As in MySQL, it hides a column of that name.
+func (l *lowering) parameterNamed(n *ast.ColumnName, at parser.Position) parser.Expression {
+	for i, p := range l.declared {
+		if n.Table.O == "" && p.Name == name(n.Name) {
+			return declaredAs(at, &parser.Parameter{Position: at, Number: i + 1},
+				&parser.Constant{Position: noPosition, Kind: parser.StringConstant, Text: asJSON(p.Type)})
+		}
+	}
+	return nil
+}
+
+func asJSON(value any) string {
+	text, _ := json.Marshal(value) // The types have only strings, integers and Booleans.
+	return string(text)
 }

@@ -130,6 +130,9 @@ func (l *lowering) expression(e ast.ExprNode) parser.Expression {
 	case *ast.ParenthesesExpr:
 		return l.expression(x.Expr)
 	case *ast.ColumnNameExpr:
+		if p := l.parameterNamed(x.Name, at); p != nil {
+			return p
+		}
 		return l.column(x.Name, at)
 	case *ast.ValuesExpr:
 		if l.proposed == nil {

@@ -59,9 +59,7 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	exists, takes := mysqltypes.Takes(function, n)
 	switch {
 	case function == mysqltypes.DeclaredFunction:
-		return &parser.Call{
-			Position: at, Names: []string{function}, Arguments: l.expressions(x.Args), LooseCoercion: true,
-		}
+		return l.declaredCall(x)
 	case x.Schema.O != "" || !isSpecial && !isBuiltIn(function) && function != ast.JSONMemberOf:
 		return &parser.Call{Position: at, Names: qualified(x.Schema, x.FnName), Arguments: l.expressions(x.Args)}
 	case isSpecial && n >= bounds[0] && n <= bounds[1]:

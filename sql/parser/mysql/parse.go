@@ -248,6 +248,8 @@ type lowering struct {
 	defaults [][2]int
 	newRow   *parser.Alias
 
+	// declared has the parameters of a stored function while its body is lowered.
+	declared []declaredParameter
 	// proposed resolves a name in ON DUPLICATE KEY UPDATE to a column of the new row. It is nil in other clauses.
 	proposed func(*ast.ColumnName) string
 	// generated holds the table's earlier generated columns while the expression of a generated column is lowered.

@@ -54,7 +54,8 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 			elements[i] = x
 		}
 		// Like any cast, this one keeps the collation of its operands.
-		if slices.ContainsFunc(elements, func(x plan.Scalar) bool { return !x.Type().CollatesLike(target) }) {
+		hasOwn := func(x plan.Scalar) bool { return x.Type().IsCollatable() && !x.Type().Collation.IsDefault() }
+		if slices.ContainsFunc(elements, hasOwn) {
 			unified, t, err := b.unify("ARRAY", elements, at)
 			if err != nil {
 				return nil, err

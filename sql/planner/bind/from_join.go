@@ -173,8 +173,11 @@ func (b *binder) joinUsing(
 	}
 	if e.Natural {
 		names = commonNames(left, right)
-	} else if e.LooseCoercion { // MySQL orders the merged columns as the left table does.
+	} else if e.LooseCoercion { // MySQL orders the merged columns as the outer table does.
 		order := commonNames(left, right)
+		if kind == plan.Right {
+			order = commonNames(right, left)
+		}
 		slices.SortStableFunc(names, func(a, b string) int { return slices.Index(order, a) - slices.Index(order, b) })
 	}
 	var merged []relationColumn

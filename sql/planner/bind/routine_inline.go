@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // A SQL function whose body is one query is inlined if that does not change its meaning: the body replaces the call,
@@ -112,7 +113,7 @@ func (b *binder) tryInlining(
 	b.nesting.subqueries++
 	q, err := b.query((&scope{clause: clauseSelect}).nested(), e, queryOptions{})
 	if err == nil && bodyRulesOf(f).storesResult {
-		err = b.storeColumns(q, []*types.T{bound.Return})
+		err = b.storeColumns(q, []*types.T{storedResult(bound.Return)})
 	} else if err == nil {
 		spread, err = b.returnColumns(f, bound.Return, q)
 	}
@@ -128,6 +129,14 @@ func (b *binder) tryInlining(
 		err = nil // The body is at fault, and not the catalog or the statement's resources.
 	}
 	return nil, false, err
+}
+
+// storedResult returns the type of a result in MySQL's dialect, where a string ignores case.
+func storedResult(t *types.T) *types.T {
+	if t.IsCollatable() {
+		return t.CollatedAs(mysqltypes.Text)
+	}
+	return t
 }
 
 // returnColumns converts the columns of a function's query to its result type. See ResultTypes.

@@ -41,12 +41,6 @@ func (d *Declaration) Option() string {
 // value and a literal with a ColumnType as JSON.
 const DeclaredFunction = Prefix + "declared"
 
-// Declared returns the text of a call of DeclaredFunction in MySQL's dialect.
-func (t *ColumnType) Declared(expression string) string {
-	text, _ := json.Marshal(t)
-	return DeclaredFunction + "(" + expression + ", " + Quote(string(text)) + ")"
-}
-
 // ParseDeclaration reads the value of DeclarationOption for a column that is stored in the given type. Errors are
 // 22023, and those of Validate.
 func ParseDeclaration(text, column string, storage *types.T) (*Declaration, error) {

@@ -42,6 +42,8 @@ var excuses = append(extensionExcuses, []excuse{
 	// The answer depends on the plan: an oidvector has two orders, and the hash of a name ignores its collation.
 	{call: regexp.MustCompile(`max\(k\).*-- oidvector`)},
 	{call: regexp.MustCompile(`(EXCEPT|JOIN).*-- name COLLATE folded`)},
+	// PostgreSQL's planner drops the second condition, so the result has rows for which that alone is false.
+	{call: regexp.MustCompile(`k = .* AND k ~[<>]=~ .*-- char\(4\) COLLATE folded`)},
 	// PostgreSQL returns invalid UTF-8.
 	{call: regexp.MustCompile(`(::"bpchar"|bpchar\().*\t\\377$`)},
 	// Cairn follows PostgreSQL 18, which has replaced these errors by results.

@@ -17,7 +17,7 @@ import (
 func TestAttributesInFunctions(t *testing.T) {
 	var statements []string
 	for _, sample := range chosenTypes() {
-		if strings.Contains(sample.definition, "COLLATE") {
+		if strings.Contains(sample.definition, "COLLATE") || strings.HasPrefix(sample.definition, "BIT") { // refused
 			continue
 		}
 		own := append(sample.create("t", ""), "DROP FUNCTION IF EXISTS f", "DROP FUNCTION IF EXISTS g",
@@ -31,9 +31,19 @@ func TestAttributesInFunctions(t *testing.T) {
 		}
 		statements = append(statements, labeled(sample.definition, own)...)
 	}
-	compareGenerated(t, append(statements,
-		"CREATE FUNCTION later(day INT, `d` DATE) RETURNS DATE DETERMINISTIC RETURN d + INTERVAL day DAY",
-		"SELECT later(2, '2020-01-01') AS d"))
+	statements = append(statements, sampleType{"INT", "1|2|3"}.create("t", "")...)
+	for i, function := range []string{
+		"(day INT) RETURNS DATE RETURN DATE '2020-01-01' + INTERVAL day + 1 DAY",
+		"(t INT) RETURNS INT RETURN (SELECT COUNT(*) FROM t WHERE id <= t)",
+		"(id INT) RETURNS INT RETURN (SELECT COUNT(*) FROM t WHERE t.id = id)",
+		"(id INT) RETURNS INT RETURN (SELECT COUNT(*) FROM t JOIN t u USING (id))",
+		"(`end` INT) RETURNS VARCHAR(9) RETURN CASE WHEN `end` > 1 THEN 'a' ELSE 'b' END",
+	} {
+		statements = append(statements, fmt.Sprint("CREATE FUNCTION h", i, function),
+			fmt.Sprintf("SELECT h%d(2) AS r, CONCAT(h%[1]d(2)) = 'A' AS e", i))
+	}
+	compareGenerated(t, append(statements, "SELECT h4(2) = 'A' AS e, h4(2) LIKE 'A' AS l",
+		"SELECT * FROM t RIGHT JOIN (SELECT c, id FROM t) u USING (id, c)"))
 }
 
 // TestEveryWriteAdjusts writes a value that its type changes in each way that does not pass MySQL's INSERT.
