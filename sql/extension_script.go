@@ -125,7 +125,7 @@ func (b *scriptBody) run(ctx context.Context, statement parser.Statement) error 
 func init() {
 	types.Register(types.Overload{
 		OID: 3086, Name: "pg_extension_config_dump", Args: []*types.T{types.Regclass, types.Text}, Return: types.Void,
-		Volatility: 'v', RetrySafe: true, RunsQueries: true, Eval: dumpAsConfiguration,
+		Volatility: 'v', Traits: types.RetrySafe, RunsQueries: true, Eval: dumpAsConfiguration,
 	})
 }
 

@@ -53,6 +53,7 @@ func NextRowID(clock *hlc.Clock) int64 {
 func init() {
 	types.Register(types.Overload{
 		OID: 8500, Name: "cairn_row_id", Return: types.Int8, Volatility: 'v',
+		Traits: types.RetrySafe | types.Stateless,
 		Eval: func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			if ctx.Clock == nil {
 				return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "cairn_row_id() cannot be called here")

@@ -170,7 +170,7 @@ func (b *builder) aggregateItem(
 	}
 	general := &generalAggregator{rt: b.rt, function: n.Function, arguments: arguments, direct: direct, store: groups}
 	item.aggregator = general
-	if !sortsRows(n) && !(hashed && keepsRows(n.Function)) {
+	if !sortsRows(n) && !(hashed && n.Function.Has(types.KeepsRows)) {
 		return item, nil
 	}
 	keys, err := sortKeys(n.OrderBy, s)

@@ -26,14 +26,14 @@ type aggregator interface {
 // partialsOf returns the partial aggregates from which f can be computed, for example sum and count for avg, or nil if
 // f cannot be split. Sums of floats are not split, because they depend on the order of the rows.
 func partialsOf(f *types.Bound) []*types.Bound {
-	switch f.Name {
-	case "count", "min", "max", "bool_and", "bool_or", "every", "bit_and", "bit_or":
+	switch {
+	case f.Meaning == types.Count || f.Has(types.Combines):
 		return []*types.Bound{f}
-	case "sum":
+	case f.Meaning == types.Sum:
 		if f.Args[0].Family != types.FloatFamily {
 			return []*types.Bound{f}
 		}
-	case "avg":
+	case f.Meaning == types.Average:
 		if f.Return.Family != types.DecimalFamily {
 			return nil
 		}
@@ -54,22 +54,23 @@ func partialsOf(f *types.Bound) []*types.Bound {
 func typedAggregator(groups *rowStore, f *types.Bound, arguments []int, s schema) aggregator {
 	groups.slot += 16 // the size of most states
 	switch {
-	case f.Name == "count" && len(arguments) == 0:
+	case f.Meaning == types.Count && len(arguments) == 0:
 		return &counter{position: -1}
-	case f.Name == "count" && len(arguments) == 1:
+	case f.Meaning == types.Count && len(arguments) == 1:
 		return &counter{position: arguments[0]}
 	case len(arguments) != 1:
 		return nil
 	}
 	p := arguments[0]
 	t := s[p].t
-	switch f.Name {
-	case "sum", "avg":
+	switch f.Meaning {
+	case types.Sum, types.Average:
 		if f.Return.Family == types.DecimalFamily {
 			groups.slot += 32
-			return &numericSum{position: p, integers: t.Family != types.DecimalFamily, average: f.Name == "avg"}
+			average := f.Meaning == types.Average
+			return &numericSum{position: p, integers: t.Family != types.DecimalFamily, average: average}
 		}
-		if f.Name == "avg" {
+		if f.Meaning == types.Average {
 			return nil
 		}
 		if (t.OID == oidInt2 || t.OID == oidInt4) && f.Return.OID == oidInt8 {
@@ -78,10 +79,10 @@ func typedAggregator(groups *rowStore, f *types.Bound, arguments []int, s schema
 		if t.OID == oidFloat8 && f.Return.OID == oidFloat8 {
 			return &floatSum{position: p}
 		}
-	case "min", "max":
+	case types.Min, types.Max:
 		if t.Family != types.TupleFamily && kindOf(t) == kindOf(f.Return) {
 			return &extreme{
-				store: groups, position: p, least: f.Name == "min", best: storedColumn{t: t, kind: kindOf(t)},
+				store: groups, position: p, least: f.Meaning == types.Min, best: storedColumn{t: t, kind: kindOf(t)},
 			}
 		}
 	}

@@ -32,31 +32,17 @@ type sortedAggregator struct {
 	account  account // memory of the current group's state
 }
 
-// ignoresOrder reports whether an aggregate's result is independent of the order of its rows.
-func ignoresOrder(f *types.Bound) bool {
-	switch f.Name {
-	case "count", "min", "max", "bool_and", "bool_or", "every":
-		return true
-	case "sum", "avg":
-		return f.Args[0].Family != types.FloatFamily
-	}
-	return false
-}
-
-// keepsRows reports whether an aggregate's state holds all of its input values.
-func keepsRows(f *types.Bound) bool {
-	switch f.Name {
-	case "array_agg", "string_agg", "json_agg", "jsonb_agg", "json_object_agg", "jsonb_object_agg", "range_agg":
-		return true
-	}
-	return false
+// ignoresOrder reports whether the rows of an aggregate can be added in any order. A sum of floats depends on it, and
+// the query's own order decides which of two equal values is the result of max.
+func ignoresOrder(f *types.Bound, order []sortKey) bool {
+	return f.Has(types.IgnoresOrder) && len(order) == 0 && f.Return.Family != types.FloatFamily
 }
 
 func newSortedAggregator(
 	rt *runtime, general *generalAggregator, distinct bool, keys []sortKey, s schema,
 ) *sortedAggregator {
 	a := &sortedAggregator{
-		general: general, distinct: distinct, anyOrder: len(general.direct) == 0 && ignoresOrder(general.function),
+		general: general, distinct: distinct, anyOrder: ignoresOrder(general.function, keys),
 		width: len(general.direct) + len(general.arguments), account: account{rt: rt},
 	}
 	ts := []*types.T{types.Int8}

@@ -80,17 +80,11 @@ type effects struct {
 	ordered bool
 }
 
-// statelessFunctions are volatile, but no other call can observe when or how often they were called.
-var statelessFunctions = append([]string{
-	"random", "gen_random_uuid", "gen_random_bytes", "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v4",
-	"clock_timestamp", "timeofday", "cairn_row_id", plan.RowSecurityCheck,
-}, dialectStatelessFunctions...)
-
 // hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be
 // evaluated twice for a row. A user-defined function of any volatility can at least send a notice.
 func hasEffects(e plan.Scalar) bool {
 	return plan.AnyCall(e, func(f *types.Bound) bool {
-		return f.Routine != nil || f.Volatility == 'v' && !slices.Contains(statelessFunctions, f.Name)
+		return f.Routine != nil || (f.Volatility == 'v' && !f.Has(types.Stateless))
 	})
 }
 
@@ -107,19 +101,19 @@ func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 		return
 	}
 	e.calls++
-	if f.Name == "clock_timestamp" || f.Name == "timeofday" {
+	if f.Has(types.ShowsClock) {
 		e.lasting++ // The result shows when the call was made, for example by which FETCH.
 	}
-	if slices.Contains(statelessFunctions, f.Name) {
+	if f.Has(types.Stateless) {
 		return
 	}
 	e.lasting++
-	if e.ordered || f.Name != "nextval" && f.Name != plan.AutoIncrement {
+	if e.ordered || f.Meaning != types.NextValue {
 		e.ordered = true
 		return
 	}
 	var sequence types.OID
-	if k, ok := arguments[0].(*plan.Constant); ok && f.Name == "nextval" {
+	if k, ok := arguments[0].(*plan.Constant); ok && k.T.OID == types.Regclass.OID {
 		sequence = types.OID(k.Value.I)
 	}
 	e.ordered = slices.ContainsFunc(e.sequences, func(other types.OID) bool {

@@ -393,7 +393,7 @@ func (b *stepBuilder) withPartials(n *plan.Aggregate, input schema) *splitAggreg
 		var totals []plan.Scalar
 		for _, f := range partialsOf(item.Function) {
 			name := f.Name
-			if name == "count" {
+			if f.Meaning == types.Count {
 				name = "sum"
 			}
 			combining, err := types.ResolveFunction(name, []*types.T{f.Return}, nil, false)

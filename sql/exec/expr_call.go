@@ -46,16 +46,13 @@ func (p *perRow) context() *types.Context {
 	return p.rt.env.Types
 }
 
-// isSessionless reports whether a function depends on nothing in the session but its settings. Stable date/time
-// functions and to_char qualify, because they depend only on the time zone and the output styles.
+// isSessionless reports whether a function depends on nothing in the session but its settings.
 func isSessionless(f *types.Bound) bool {
-	if f.Routine != nil {
+	// Functions that return tsquery are excluded because they can raise notices.
+	if f.Routine != nil || f.Return.OID == types.TSQueryOID {
 		return false
 	}
-	ofTimes := slices.ContainsFunc(f.Overload.Args, func(t *types.T) bool { return t.Category == 'D' })
-	// Functions that return tsquery are excluded because they can raise notices.
-	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID ||
-		f.Volatility == 's' && (ofTimes || f.Name == "to_char")
+	return f.Volatility == 'i' || f.Has(types.ReadsOnlySettings) || f.Compares != ""
 }
 
 func (p *perRow) isSingle() bool {
@@ -271,7 +268,7 @@ func (b *builder) call(f *types.Bound, arguments []plan.Scalar, s schema) (scala
 // apply builds the evaluator for a call of f whose arguments are already compiled. It uses a vectorized kernel if there
 // is one for the function and its argument types, and otherwise calls the function once per row.
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scalar) scalar {
-	name := procedureName(f)
+	name := f.Procedure
 	b.volatile = b.volatile || f.Volatility == 'v'
 	b.effects.noteCall(f, arguments)
 	if len(compiled) == 2 && !f.ComparesByCollation() {
@@ -290,14 +287,6 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scal
 	}
 	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v',
 		bounded: b.canRetryRowByRow, sessionless: isSessionless(f) && !plan.ReadsCatalog(arguments), compute: f.Eval}
-}
-
-// procedureName returns the name of a function, or of the function that implements an operator.
-func procedureName(f *types.Bound) string {
-	if f.Procedure != "" {
-		return f.Procedure
-	}
-	return f.Name
 }
 
 func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {

@@ -103,7 +103,7 @@ func (c *rowCompiler) compile(e plan.Scalar) rowFunc {
 			return localValue(i)
 		}
 	case *plan.Call:
-		if operation := integerOperation(e); operation != "" {
+		if operation := operationOf(e.Function); operation != nil {
 			compute := c.integerCall(e, operation)
 			return func(env *RowEnv, locals []types.Datum, out *types.Datum) (err error) {
 				out.S, out.Ref = "", nil

@@ -2,7 +2,6 @@ package exec
 
 import (
 	"math"
-	"regexp"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -15,18 +14,18 @@ import (
 // integerFunc computes a node of an integer type or of the type boolean.
 type integerFunc func(env *RowEnv, locals []types.Datum) (value int64, null bool, err error)
 
-// integerProcedure matches the functions behind the operators that integerCall implements.
-var integerProcedure = regexp.MustCompile(`^int[248][248]?(pl|mi|mul|div|mod|eq|ne|lt|le|gt|ge)$`)
+// An integerOperation reports false if its result may be wrong.
+type integerOperation func(a, b int64) (result int64, ok bool)
 
-// integerOperation returns the suffix of a call's function, such as "pl", if integerCall implements it, or else "".
-func integerOperation(e *plan.Call) string {
-	if e.Function.Routine != nil || len(e.Arguments) != 2 {
-		return ""
+// operationOf returns the operation that integerCall can use for a function, or nil.
+func operationOf(f *types.Bound) integerOperation {
+	switch {
+	case len(f.Overload.Args) != 2 || !plan.IsInteger(f.Overload.Args[0]) || !plan.IsInteger(f.Overload.Args[1]):
+		return nil
+	case f.Compares != "":
+		return integerComparisons[f.Compares]
 	}
-	if match := integerProcedure.FindStringSubmatch(procedureName(e.Function)); match != nil {
-		return match[1]
-	}
-	return ""
+	return integerArithmetic[f.Meaning]
 }
 
 // integer compiles an expression whose value is in Datum.I.
@@ -43,7 +42,7 @@ func (c *rowCompiler) integer(e plan.Scalar) integerFunc {
 			return c.integer(e.Input)
 		}
 	case *plan.Call:
-		if operation := integerOperation(e); operation != "" {
+		if operation := operationOf(e.Function); operation != nil {
 			return c.integerCall(e, operation)
 		}
 	}
@@ -57,8 +56,8 @@ func (c *rowCompiler) integer(e plan.Scalar) integerFunc {
 
 // integerCall compiles an operator. If the result may be out of range or undefined, it leaves the computation, and so
 // the error, to the operator's own function.
-func (c *rowCompiler) integerCall(e *plan.Call, operation string) integerFunc {
-	left, right, compute := c.integer(e.Arguments[0]), c.integer(e.Arguments[1]), integerOperations[operation]
+func (c *rowCompiler) integerCall(e *plan.Call, compute integerOperation) integerFunc {
+	left, right := c.integer(e.Arguments[0]), c.integer(e.Arguments[1])
 	limit := int64(math.MaxInt64)
 	if size := e.Function.Return.Size; size == 2 || size == 4 {
 		limit = 1<<(8*size-1) - 1
@@ -80,17 +79,19 @@ func (c *rowCompiler) integerCall(e *plan.Call, operation string) integerFunc {
 	}
 }
 
-// integerOperations report false if the result may be wrong.
-var integerOperations = map[string]func(a, b int64) (result int64, ok bool){
-	"pl":  func(a, b int64) (int64, bool) { return a + b, a+b > a == (b > 0) },
-	"mi":  func(a, b int64) (int64, bool) { return a - b, a-b < a == (b > 0) },
-	"mul": func(a, b int64) (int64, bool) { return a * b, a == int64(int32(a)) && b == int64(int32(b)) },
-	"div": func(a, b int64) (int64, bool) { return a / max(b, 1), b > 0 },
-	"mod": func(a, b int64) (int64, bool) { return a % max(b, 1), b > 0 },
-	"eq":  func(a, b int64) (int64, bool) { return bit(a == b), true },
-	"ne":  func(a, b int64) (int64, bool) { return bit(a != b), true },
-	"lt":  func(a, b int64) (int64, bool) { return bit(a < b), true },
-	"le":  func(a, b int64) (int64, bool) { return bit(a <= b), true },
-	"gt":  func(a, b int64) (int64, bool) { return bit(a > b), true },
-	"ge":  func(a, b int64) (int64, bool) { return bit(a >= b), true },
+var integerArithmetic = map[types.Meaning]integerOperation{
+	types.Add:      func(a, b int64) (int64, bool) { return a + b, a+b > a == (b > 0) },
+	types.Subtract: func(a, b int64) (int64, bool) { return a - b, a-b < a == (b > 0) },
+	types.Multiply: func(a, b int64) (int64, bool) { return a * b, a == int64(int32(a)) && b == int64(int32(b)) },
+	types.Divide:   func(a, b int64) (int64, bool) { return a / max(b, 1), b > 0 },
+	types.Modulo:   func(a, b int64) (int64, bool) { return a % max(b, 1), b > 0 },
+}
+
+var integerComparisons = map[types.Comparison]integerOperation{
+	types.Equal:          func(a, b int64) (int64, bool) { return bit(a == b), true },
+	types.NotEqual:       func(a, b int64) (int64, bool) { return bit(a != b), true },
+	types.Less:           func(a, b int64) (int64, bool) { return bit(a < b), true },
+	types.LessOrEqual:    func(a, b int64) (int64, bool) { return bit(a <= b), true },
+	types.Greater:        func(a, b int64) (int64, bool) { return bit(a > b), true },
+	types.GreaterOrEqual: func(a, b int64) (int64, bool) { return bit(a >= b), true },
 }

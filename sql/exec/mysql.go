@@ -14,9 +14,6 @@ import (
 // This file has all of the executor's code for MySQL mode. Most of it implements the parts of upsert that only
 // ON DUPLICATE KEY UPDATE, REPLACE and INSERT IGNORE use.
 
-// dialectStatelessFunctions are MySQL's additions to statelessFunctions.
-var dialectStatelessFunctions = []string{"mysql_rand", "mysql_uuid", "mysql_sysdate"}
-
 // tolerate turns a proposed row's violation of a check or foreign key into a warning under INSERT IGNORE. It returns
 // any other error unchanged.
 func (u *upsert) tolerate(err error, row []types.Datum) error {

@@ -70,7 +70,7 @@ func addsTo(s plan.Scalar, old plan.ColumnID) bool {
 	case *plan.Coalesce:
 		return addsTo(s.Arguments[0], old) && plan.AllConstant(s.Arguments[1:])
 	case *plan.Call:
-		isSum := len(s.Arguments) == 2 && (s.Operator == "+" || s.Operator == "-")
+		isSum := s.Function.Meaning == types.Add || s.Function.Meaning == types.Subtract
 		return isSum && addsTo(s.Arguments[0], old) && plan.IsConstant(s.Arguments[1])
 	default:
 		return false

@@ -42,7 +42,10 @@ type Function struct {
 func (f Function) Register() {
 	o := &types.Overload{
 		OID: f.OID, Name: f.Name, Volatility: 'v', OrderedSetArgs: -1, CalledOnNull: true, Return: f.Result,
-		Defaults: f.Defaults, RetrySafe: f.RetrySafe,
+		Defaults: f.Defaults,
+	}
+	if f.RetrySafe {
+		o.Traits = types.RetrySafe
 	}
 	if f.Parameters != "" {
 		o.ArgNames, o.Args = ParseDeclarations(f.Parameters)

@@ -204,7 +204,7 @@ func (env *Env) exclusionOperator(
 	if class == nil {
 		return 0, m.NoDefaultClass(t)
 	}
-	if catalog.ID(operator.OID) >= catalog.FirstUserID || !class.CanExclude(t, operator.Name) {
+	if !class.CanExclude(t, operator.Overload) {
 		return 0, pgerror.Newf(pgerror.WrongObjectType, "operator %s is not a member of operator family %q", signature,
 			class.FamilyName).
 			WithDetail("The exclusion operator must be related to the index operator class for the constraint.")

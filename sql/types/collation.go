@@ -399,7 +399,7 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 	if err != nil {
 		return err
 	}
-	if common.Collation.Conflict() != nil && (b.Compares != "" || b.Name == "min" || b.Name == "max") {
+	if common.Collation.Conflict() != nil && (b.Compares != "" || b.Meaning == Min || b.Meaning == Max) {
 		return pgerror.New(pgerror.IndeterminateCollation,
 			"could not determine which collation to use for string comparison").
 			WithHint("Use the COLLATE clause to set the collation explicitly.")

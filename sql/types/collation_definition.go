@@ -246,21 +246,18 @@ func (c *Collation) IsNondeterministic() bool {
 // refuseNondeterministic returns error 0A000 if the call searches within strings, which a user-defined
 // nondeterministic collation does not define.
 func (b *Bound) refuseNondeterministic(c *Collation) error {
-	if !c.IsUserDefined() || !c.Nondeterministic || len(b.Args) < 2 || b.Args[0].Category != 'S' {
+	if !c.IsUserDefined() || !c.Nondeterministic {
 		return nil
 	}
-	name, what := strings.TrimPrefix(b.Name, "!"), ""
+	var what string
 	switch {
-	case name == "~~" || name == "like" || name == "notlike" || name == "textlike" || name == "textnlike":
+	case b.Has(SearchesLike):
 		what = "LIKE"
-	case name == "~~*":
+	case b.Has(SearchesILike):
 		what = "ILIKE"
-	case name == "~" || name == "~*" || strings.HasPrefix(name, "regexp_"),
-		name == "substring" && b.Args[1].Category == 'S':
+	case b.Has(SearchesRegexp):
 		what = "regular expressions"
-	case slices.Contains([]string{
-		"strpos", "position", "replace", "split_part", "string_to_array", "string_to_table", "starts_with", "^@",
-	}, name):
+	case b.Has(SearchesSubstring):
 		what = "substring searches"
 	default:
 		return nil

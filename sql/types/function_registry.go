@@ -155,6 +155,7 @@ func Register(overloads ...Overload) {
 		if !o.WithinGroup {
 			o.OrderedSetArgs = -1
 		}
+		o.addDeclarations()
 		if o.OID.IsOfExtension() {
 			register(memberFunctions, &allFunctions, &o)
 		} else {
@@ -173,6 +174,7 @@ func RegisterOperator(name string, o Overload) {
 		o.Volatility = 'i'
 	}
 	o.OrderedSetArgs = -1
+	o.addDeclarations()
 	if o.OID.IsOfExtension() {
 		register(memberOperators, &allOperators, &o)
 	} else {

@@ -104,8 +104,12 @@ type Overload struct {
 	// CalledOnNull is the opposite of STRICT. If it is false, a NULL argument makes the result NULL without a call, and
 	// an aggregate skips the row.
 	CalledOnNull bool
-	// RetrySafe has the same effect as an entry in retrySafe, for a function that a feature registers.
-	RetrySafe bool
+	// Meaning and Traits allow optimizations.
+	Meaning Meaning
+	Traits  Traits
+	// Implies is the OID of a commutative operator that holds for the first two arguments if the function returns true,
+	// or 0. If there is a third argument, the operator holds once one of the others is widened by that distance.
+	Implies OID
 
 	// UserDefined is set for a function that CREATE FUNCTION has defined. It has no implementation of its own, and its
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.
@@ -221,8 +225,8 @@ type Bound struct {
 	// array.
 	Routine   *RoutineCall
 	Collected int
-	// RoutineName is the name of that function. Name is then made of its OID, so that the code that recognizes
-	// built-in functions by name cannot mistake it for one.
+	// RoutineName is the name of that function. Name is then made of its OID, so that it differs from the names of all
+	// built-in functions.
 	RoutineName string
 	// Quantifier is "ANY" or "ALL" if Eval applies a user-defined operator to each element of the second argument.
 	Quantifier string

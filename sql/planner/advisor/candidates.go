@@ -168,7 +168,7 @@ func (c *collector) addConditions(conditions []plan.Scalar) {
 	for _, condition := range conditions {
 		switch x := condition.(type) {
 		case *plan.Call:
-			c.addOperands(x.Operator == "=" && slices.ContainsFunc(x.Arguments, plan.IsConstant), x.Arguments...)
+			c.addOperands(x.Function.IsEquality() && slices.ContainsFunc(x.Arguments, plan.IsConstant), x.Arguments...)
 		case *plan.InList:
 			c.addOperands(!x.Negated, x.Left)
 		case *plan.IsNull:

@@ -29,9 +29,6 @@ type JobSession interface {
 // anySuperuser is the author of a job's statement, and of the stored SQL of superusers.
 const anySuperuser = catalog.DefaultSuperuserName
 
-// sponsoredBuiltIns are the built-in functions that use their author's privileges, besides those that run queries.
-var sponsoredBuiltIns = []string{"nextval", "currval", "setval", "lastval", "lo_get", "set_config"}
-
 // authorWithin returns the author of the stored SQL of an owner, or "". An ordinary role cannot gain privileges by
 // using another role's object.
 func (b *binder) authorWithin(owner string) string {
@@ -56,7 +53,7 @@ func (b *binder) invoker() string {
 func (b *binder) sponsored(f *types.Bound) *types.Bound { return sponsoredBy(b.author, f) }
 
 func sponsoredBy(author string, f *types.Bound) *types.Bound {
-	if author == "" || (f.Routine == nil && !f.RunsQueries && !slices.Contains(sponsoredBuiltIns, f.Name)) {
+	if author == "" || (f.Routine == nil && !f.RunsQueries && !f.Has(types.UsesPrivileges)) {
 		return f
 	}
 	call := *f

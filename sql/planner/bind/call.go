@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -187,8 +186,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 // checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
 // return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || b.asWritten || !value.Type().HasDomain() ||
-		!f.RunsQueries && !strings.Contains(cmp.Or(f.Procedure, f.Name), "populate_record") {
+	if f == nil || b.asWritten || !value.Type().HasDomain() || (!f.RunsQueries && !f.Has(types.FillsRows)) {
 		return value, nil
 	}
 	return b.checked(value, value.Type())

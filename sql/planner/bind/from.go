@@ -487,12 +487,12 @@ func (b *binder) viewColumns(v *catalog.View) *query {
 
 // sequence returns the single row that SELECT reads from a sequence.
 func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
-	called := plan.InternalCall("is_called", 'v', types.Boolean, nil,
+	called := plan.DeclaredCall(retrySafeFunction("is_called", types.Boolean), nil,
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			_, called, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
 			return types.Bool(called), err
 		})
-	stored := plan.InternalCall("last_value", 'v', types.Int8, nil,
+	stored := plan.DeclaredCall(retrySafeFunction("last_value", types.Int8), nil,
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			value, _, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
 			return types.Int(value), err

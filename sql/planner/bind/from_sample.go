@@ -76,7 +76,9 @@ func percentToFraction(_ *types.Context, percent []types.Datum) (types.Datum, er
 
 // randomFraction returns a random number in [0, 1).
 func randomFraction() *plan.Call {
-	return plan.InternalCall("random", 'v', types.Float8, nil,
+	f := retrySafeFunction("random", types.Float8)
+	f.Traits |= types.Stateless
+	return plan.DeclaredCall(f, nil,
 		func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(rand.Float64()), nil })
 }
 

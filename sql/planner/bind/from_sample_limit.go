@@ -40,7 +40,7 @@ func (b *binder) limitedSample(s *scope, e *parser.TableSample, node plan.Node) 
 	if err != nil {
 		return nil, err
 	}
-	var limit plan.Scalar = plan.InternalCall(method, 'v', t, []plan.Scalar{argument},
+	var limit plan.Scalar = plan.DeclaredCall(retrySafeFunction(method, t), []plan.Scalar{argument},
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], checkSampleLimit(t, a[0]) })
 	if t == types.Float8 {
 		return &plan.Limit{Input: node, Milliseconds: limit}, nil

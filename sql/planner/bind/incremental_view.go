@@ -127,7 +127,8 @@ func (b *binder) describeAggregation(shape *incremental.Shape, n *plan.Aggregate
 		a, reason := incremental.NewAggregate(item.Function, input)
 		if reason != "" {
 			e := NotIncremental(reason)
-			if input.Family == types.FloatFamily && (item.Function.Name == "sum" || item.Function.Name == "avg") {
+			adds := item.Function.Meaning == types.Sum || item.Function.Meaning == types.Average
+			if adds && input.Family == types.FloatFamily {
 				return e.WithDetail("A sum of floating-point numbers depends on the order of the additions.").
 					WithHint("Cast the argument to numeric.")
 			}

@@ -414,7 +414,19 @@ func identityValue(c *catalog.Column) plan.Scalar {
 		n, err := ctx.Session().NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
 		return types.Int(n), err
 	}
-	return plan.InternalCall("nextval", 'v', types.Int8, []plan.Scalar{sequence}, next)
+	return plan.DeclaredCall(sequenceFunction("nextval"), []plan.Scalar{sequence}, next)
+}
+
+// sequenceFunction declares an internal function that advances a sequence.
+func sequenceFunction(name string) types.Overload {
+	f := retrySafeFunction(name, types.Int8)
+	f.Meaning = types.NextValue
+	return f
+}
+
+// retrySafeFunction declares an internal function that is volatile, but does not keep a statement from being retried.
+func retrySafeFunction(name string, result *types.T) types.Overload {
+	return types.Overload{Name: name, Volatility: 'v', Return: result, Traits: types.RetrySafe}
 }
 
 // finish completes the rows, and builds the Insert with its checks, ON CONFLICT and RETURNING.
@@ -603,7 +615,7 @@ func (b *binder) checks(t *catalog.Table, row []plan.TableColumn) ([]plan.Check,
 	}
 	// PostgreSQL evaluates the checks in name order, which determines the one that an error reports.
 	slices.SortStableFunc(out, func(a, b plan.Check) int { return strings.Compare(a.Name, b.Name) })
-	return append(b.declaredTypeChecks(t, row), out...), nil
+	return slices.Concat(b.declaredTypeChecks(t, row), out, b.unresolvedKeyChecks(t, row)), nil
 }
 
 // rowRelation presents a row of a table as a relation.

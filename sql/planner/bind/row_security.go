@@ -140,7 +140,7 @@ func (s *rowSecurity) enforce(conditions []policyCondition, format string) (call
 			return types.Bool(true), nil
 		}
 		calls = append(calls,
-			plan.InternalCall(plan.RowSecurityCheck, 'v', types.Boolean, []plan.Scalar{c.condition}, check))
+			plan.DeclaredCall(rowSecurityCheck, []plan.Scalar{c.condition}, check))
 	}
 	return calls
 }
@@ -277,4 +277,9 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 		insert.Checks = append(insert.Checks, plan.Check{Expr: check, AfterConflict: true})
 	}
 	return err
+}
+
+var rowSecurityCheck = types.Overload{
+	Name: "row_security_check", Volatility: 'v', Return: types.Boolean, Meaning: types.RowSecurityCheck,
+	Traits: types.RetrySafe | types.Stateless,
 }

@@ -130,7 +130,7 @@ func (b *binder) refuseJSONCasts(f *types.Bound, arguments []plan.Scalar, at par
 // withDefinedTextCasts applies user-defined casts to text to the arguments of a function that PostgreSQL defines by
 // such a cast, like the operator || between text and another type. It returns nil if there is none.
 func (b *binder) withDefinedTextCasts(f *types.Bound, arguments []plan.Scalar) (texts []plan.Scalar, err error) {
-	if !plan.CastsArgumentsToText(f) {
+	if !f.Has(types.CastsToText) {
 		return nil, nil
 	}
 	for i, a := range arguments {
@@ -218,7 +218,8 @@ func (b *binder) elementCast(
 		return types.ArrayOf(&array), nil
 	}
 	element.Arguments[0] = s
-	call := plan.InternalCall("array_cast", function.Volatility, t, element.Arguments, convert)
+	cast := types.Overload{Name: "array_cast", Volatility: function.Volatility, Return: t, Traits: types.RetrySafe}
+	call := plan.DeclaredCall(cast, element.Arguments, convert)
 	call.Function.OID, call.Function.RoutineName = types.OID(f.ID), call.Function.Name
 	call.Function.Routine = &types.RoutineCall{Function: f.Function}
 	return call, nil

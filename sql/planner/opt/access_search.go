@@ -70,58 +70,44 @@ func isCastAsCall(a, b plan.Scalar) bool {
 		plan.EqualScalars(cast.Input, call.Arguments[0])
 }
 
-// matchOperator returns the condition for a call of a built-in operator on the key and a value that is constant during
-// the scan. If the key is the right operand, the condition has the operator's commutator.
-func (o *optimizer) matchOperator(k *indexedKey, s plan.Scalar, own plan.ColumnSet) (plan.IndexCondition, bool) {
+// matchOperator recognizes a call of an operator on the key and a value that is constant during the scan. If the key is
+// the right operand, it returns the operator's commutator. For any other expression, it returns nil.
+func (o *optimizer) matchOperator(k *indexedKey, s plan.Scalar, own plan.ColumnSet) (*types.Overload, plan.Scalar) {
 	call, ok := s.(*plan.Call)
-	if !ok || len(call.Arguments) != 2 || !isBuiltinOperator(call.Function) {
-		return plan.IndexCondition{}, false
+	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() {
+		return nil, nil
 	}
 	if k.is(call.Arguments[0]) && o.usableValue(call.Arguments[1], own) {
-		return k.condition(call.Function.Name, call.Arguments[1]), true
+		return call.Function.Overload, call.Arguments[1]
 	}
 	commutator, ok := types.OperatorByOID(call.Function.Commutator)
-	if ok && k.is(call.Arguments[1]) && o.usableValue(call.Arguments[0], own) {
-		return k.condition(commutator.Name, call.Arguments[0]), true
+	if ok && !call.Function.UserDefined && k.is(call.Arguments[1]) && o.usableValue(call.Arguments[0], own) {
+		return commutator, call.Arguments[0]
 	}
-	return plan.IndexCondition{}, false
+	return nil, nil
 }
 
-// impliedSearch returns the search for a call of a function such as ST_Intersects on the key and values that are
-// constant during the scan. For any other condition, the search has no Value.
-func (o *optimizer) impliedSearch(k *indexedKey, c plan.Scalar, own plan.ColumnSet) *plan.Search {
-	s := &plan.Search{}
-	call, ok := c.(*plan.Call)
-	if !ok || access.ImpliedOperator(call.Function) == "" {
-		return s
-	}
+// matchImplied is matchOperator for the operator that a function such as ST_Intersects implies. It also returns the
+// radius of a function such as ST_DWithin.
+func (o *optimizer) matchImplied(
+	k *indexedKey, call *plan.Call, own plan.ColumnSet,
+) (operator *types.Overload, value, radius plan.Scalar) {
 	if len(call.Arguments) > 2 {
-		s.Radius = call.Arguments[2]
+		radius = call.Arguments[2]
 	}
 	for i, key := range call.Arguments[:2] {
-		value := call.Arguments[1-i]
-		if k.is(key) && o.usableValue(value, own) && (s.Radius == nil || o.usableValue(s.Radius, own)) {
-			s.IndexCondition = k.condition(access.ImpliedOperator(call.Function), value)
+		value = call.Arguments[1-i]
+		if k.is(key) && o.usableValue(value, own) && (radius == nil || o.usableValue(radius, own)) {
+			operator, _ = types.OperatorByOID(call.Function.Implies)
+			return operator, value, radius
 		}
 	}
-	return s
+	return nil, nil, nil
 }
 
-// overlapSelectivity is the assumed selectivity of a condition for which isSpatialOverlap is true. Shapes on a map are
+// overlapSelectivity is the assumed selectivity of a condition that means types.SpatialOverlap. Shapes on a map are
 // small, so few pairs of them meet.
 const overlapSelectivity = 0.0001
-
-// isSpatialOverlap reports whether a condition requires two geometries or geographies to meet, or to be near.
-func isSpatialOverlap(c plan.Scalar) bool {
-	call, ok := c.(*plan.Call)
-	return ok && (access.ImpliedOperator(call.Function) != "" ||
-		call.Function.OID.Extension() == types.PostGIS &&
-			slices.Contains([]string{"&&", "~", "@", "~="}, call.Function.Name))
-}
-
-func isBuiltinOperator(f *types.Bound) bool {
-	return f.IsOperator() && !f.UserDefined && catalog.ID(f.OID) < catalog.FirstUserID
-}
 
 // estimatedSearch is a search with the fraction of the table's rows that it is expected to select, and its number of
 // index conditions.
@@ -196,18 +182,35 @@ func (o *optimizer) unionSearch(scan *plan.Scan, or *plan.Or, known []plan.Scala
 // operatorSearch returns the search for "key operator value" or "key operator ANY (array)", or nil.
 func (o *optimizer) operatorSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar) *estimatedSearch {
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
-	s, operand := o.impliedSearch(k, c, own), (*types.T)(nil)
-	if s.Value != nil {
-		operand = s.Value.Type()
-	} else if condition, ok := o.matchOperator(k, c, own); ok {
-		s.IndexCondition, operand = condition, condition.Value.Type()
-	} else if x, ok := c.(*plan.AnyAll); ok && !x.All && isBuiltinOperator(x.Operator) && k.is(x.Left) &&
-		o.usableValue(x.Array, own) {
-		s.IndexCondition, s.Any, operand = k.condition(x.Operator.Name, x.Array), true, x.Array.Type().Elem
+	var operator *types.Overload
+	var value plan.Scalar
+	s, assumed := &plan.Search{}, searchSelectivity
+	switch x := c.(type) {
+	case *plan.Call:
+		if x.Function.Implies != 0 {
+			operator, value, s.Radius = o.matchImplied(k, x, own)
+		} else {
+			operator, value = o.matchOperator(k, x, own)
+		}
+		if x.Function.Meaning == types.SpatialOverlap {
+			assumed = overlapSelectivity
+		}
+	case *plan.AnyAll:
+		if !x.All && k.is(x.Left) && o.usableValue(x.Array, own) {
+			operator, value, s.Any = x.Operator.Overload, x.Array, true
+		}
 	}
-	if operand == nil || !k.class.Supports(k.value.Type(), s.Operator, operand) {
+	if operator == nil {
 		return nil
 	}
+	operand := value.Type()
+	if s.Any {
+		operand = operand.Elem
+	}
+	if operand == nil || !k.class.Supports(k.value.Type(), operator, operand) {
+		return nil
+	}
+	s.IndexCondition = k.condition(operator.Name, value)
 	if constant, ok := s.Value.(*plan.Constant); ok && !s.Any {
 		q, err := access.NewIndex(scan.Table, k.index).Query(nil, k.position, s.Operator, operand, constant.Value)
 		if err != nil || q.Kind == access.Everything {
@@ -215,10 +218,8 @@ func (o *optimizer) operatorSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar
 		}
 	}
 	selectivity, sampled := o.sampledSelectivity(c)
-	if isSpatialOverlap(c) && !sampled {
-		selectivity = overlapSelectivity
-	} else if !sampled {
-		selectivity = searchSelectivity
+	if !sampled {
+		selectivity = assumed
 	}
 	return &estimatedSearch{Search: s, selectivity: selectivity, conditions: 1}
 }
@@ -241,7 +242,7 @@ func (o *optimizer) comparisonSearch(scan *plan.Scan, k *indexedKey, c plan.Scal
 		return nil
 	}
 	add := func(operator string, value plan.Scalar) {
-		if k.class.Supports(keyType, operator, keyType) {
+		if k.class.SupportsComparison(keyType, types.Comparison(operator)) {
 			s.Parts = append(s.Parts, &plan.Search{IndexCondition: k.condition(operator, value)})
 		}
 	}
@@ -355,10 +356,11 @@ func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *pl
 	cost := o.penalty(plan.IndexScans) + 10*startCost + 2*wanted*tableRows/math.Max(scan.Rows, 1)*lookupCost
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	for _, k := range o.invertedKeys(scan, scan.Filter) {
-		c, ok := o.matchOperator(&k, distance, own)
-		if !ok || !k.class.SupportsNearest(k.value.Type(), c.Operator, c.Value.Type()) {
+		operator, value := o.matchOperator(&k, distance, own)
+		if operator == nil || !k.class.SupportsNearest(k.value.Type(), operator, value.Type()) {
 			continue
 		}
+		c := k.condition(operator.Name, value)
 		s, around := *scan, scan.Search
 		s.Search, s.Reverse = nil, false
 		s.Nearest = &plan.Nearest{IndexCondition: c, Distance: distance, Count: limit.Count, Offset: limit.Offset}

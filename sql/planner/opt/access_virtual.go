@@ -69,7 +69,7 @@ func (o *optimizer) constrainVirtual(
 		}
 		column, k.Values = x.Arguments[0], x.Arguments[1:]
 		if !x.Function.IsEquality() {
-			k.Values = onlyMatch(x.Function.Name, x.Arguments[1])
+			k.Values = onlyMatch(x.Function.Meaning, x.Arguments[1])
 		} else if !plan.ColumnsOf(column).Intersects(own) {
 			column, k.Values = x.Arguments[1], x.Arguments[:1]
 		}
@@ -152,13 +152,13 @@ func lookupColumn(s plan.Scalar) *plan.Variable {
 
 // literalPatterns match the LIKE patterns and regular expressions that only one string satisfies, such as the
 // '^(name)$' that psql sends.
-var literalPatterns = map[string]*regexp.Regexp{
-	"~~": regexp.MustCompile(`^([^%_\\]*)$`),
-	"~":  regexp.MustCompile(`^\^(?:\(([\pL\pN_ -]+)\)|([\pL\pN_ -]+))\$$`),
+var literalPatterns = map[types.Meaning]*regexp.Regexp{
+	types.LikeMatch:   regexp.MustCompile(`^([^%_\\]*)$`),
+	types.RegexpMatch: regexp.MustCompile(`^\^(?:\(([\pL\pN_ -]+)\)|([\pL\pN_ -]+))\$$`),
 }
 
 // onlyMatch returns a list of the only string that matches a pattern under an operator, or nil.
-func onlyMatch(operator string, pattern plan.Scalar) []plan.Scalar {
+func onlyMatch(operator types.Meaning, pattern plan.Scalar) []plan.Scalar {
 	k, ok := pattern.(*plan.Constant)
 	if !ok || k.Value.Null || literalPatterns[operator] == nil || lookupClass(k.T) != 'n' {
 		return nil

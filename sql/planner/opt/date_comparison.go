@@ -3,7 +3,6 @@ package opt
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -24,7 +23,7 @@ func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 			continue
 		}
 		day := o.castConstant(timestamp, types.Date)
-		f, err := types.ResolveOperator(call.Function.Name, types.Date, types.Date)
+		f, err := types.ResolveOperator(string(call.Function.Compares), types.Date, types.Date)
 		if midnight := o.castConstant(day, timestamp.T); err == nil && !midnight.Value.Null &&
 			midnight.Value.I == timestamp.Value.I && o.Apply(plan.CompareDates) {
 			dates := *call
@@ -34,6 +33,11 @@ func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 		}
 	}
 	return c
+}
+
+var inclusiveComparisons = map[types.Comparison]types.Comparison{
+	types.Equal: types.Equal, types.Less: types.LessOrEqual, types.LessOrEqual: types.LessOrEqual,
+	types.Greater: types.GreaterOrEqual, types.GreaterOrEqual: types.GreaterOrEqual,
 }
 
 // withKeyType turns a comparison of a date or timestamp column with a value of another of these types into a weaker
@@ -47,15 +51,14 @@ func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	case *plan.And, *plan.Or:
 		return plan.MapChildren(c, func(s plan.Scalar) plan.Scalar { return o.withKeyType(s, own) }, nil)
 	case *plan.Call:
-		operators := map[string]string{"=": "= =", "<": "<= >=", "<=": "<= >=", ">": ">= <=", ">=": ">= <="}
-		if operators[x.Function.Name] == "" || !x.Function.IsOperator() || len(x.Arguments) != 2 ||
-			!isTime(x.Arguments[0]) || !isTime(x.Arguments[1]) ||
+		weaker := inclusiveComparisons[x.Function.Comparison()]
+		if weaker == "" || !isTime(x.Arguments[0]) || !isTime(x.Arguments[1]) ||
 			x.Arguments[0].Type().OID == x.Arguments[1].Type().OID {
 			return c
 		}
-		for side, operator := range strings.Fields(operators[x.Function.Name]) {
+		for side, operator := range []types.Comparison{weaker, weaker.Commuted()} {
 			if value := x.Arguments[1-side]; o.usableValue(value, own) {
-				return o.compareInKeyType(x.Arguments[side], operator, value)
+				return o.compareInKeyType(x.Arguments[side], string(operator), value)
 			}
 		}
 	}

@@ -561,16 +561,16 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	return defaultSelectivity
 }
 
-// callSelectivity guesses the selectivity of a call from the name of its operator.
+// callSelectivity guesses the selectivity of a call from the meaning of its function.
 func (o *optimizer) callSelectivity(x *plan.Call) float64 {
-	if isSpatialOverlap(x) {
+	if x.Function.Meaning == types.SpatialOverlap {
 		return overlapSelectivity
 	}
 	if len(x.Arguments) != 2 {
 		return defaultSelectivity
 	}
-	switch x.Function.Name {
-	case "=":
+	switch x.Function.Compares {
+	case types.Equal:
 		selectivity := 1 / defaultDistinct
 		for _, a := range x.Arguments {
 			if id := o.tableColumn(a); id != 0 {
@@ -578,11 +578,13 @@ func (o *optimizer) callSelectivity(x *plan.Call) float64 {
 			}
 		}
 		return selectivity
-	case "<", "<=", ">", ">=":
+	case types.Less, types.LessOrEqual, types.Greater, types.GreaterOrEqual:
 		return oneBoundSelectivity
-	case "<>":
+	case types.NotEqual:
 		return 0.9
-	case "~~", "~~*", "~":
+	}
+	switch x.Function.Meaning {
+	case types.LikeMatch, types.ILikeMatch, types.RegexpMatch, types.StartsWith:
 		return patternSelectivity
 	}
 	return defaultSelectivity

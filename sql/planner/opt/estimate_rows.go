@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // rowsOf returns the estimated row count of a group.
@@ -116,10 +117,10 @@ func (o *optimizer) setRows(sets []plan.SetItem) float64 {
 			continue
 		}
 		n := 100.0
-		if s.Function.Name == "generate_series" && len(s.Arguments) >= 2 {
+		if s.Function.Meaning == types.IntegerSeries {
 			low, ok := s.Arguments[0].(*plan.Constant)
 			high, ok2 := s.Arguments[1].(*plan.Constant)
-			if ok && ok2 && plan.IsInteger(low.T) && plan.IsInteger(high.T) {
+			if ok && ok2 {
 				n = math.Max(1, float64(high.Value.I)-float64(low.Value.I)+1)
 			}
 		}

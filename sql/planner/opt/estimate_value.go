@@ -45,8 +45,8 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		}
 	case *plan.Call:
 		f := e.Function
-		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !plan.AllConstant(e.Arguments) ||
-			f.Routine != nil || !f.IsOperator() && !isClock(f.Name) {
+		harmless := (f.IsOperator() && f.Routine == nil) || f.Meaning == types.Now || f.Has(types.ReadsOnlySettings)
+		if f.Volatility != 's' || !harmless || !plan.AllConstant(e.Arguments) {
 			return x
 		}
 		args := make([]types.Datum, len(e.Arguments))
@@ -69,15 +69,6 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		}
 	}
 	return x
-}
-
-// isClock reports whether name is a stable date and time function that predict may evaluate.
-func isClock(name string) bool {
-	switch name {
-	case "now", "transaction_timestamp", "statement_timestamp", "date_trunc", "date_part", "extract":
-		return true
-	}
-	return false
 }
 
 // sampledSelectivity estimates a condition on one column by evaluating it for the column's most common values and

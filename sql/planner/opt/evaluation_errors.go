@@ -2,7 +2,6 @@ package opt
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -32,24 +31,16 @@ func mayFail(s plan.Scalar) bool {
 }
 
 func callMayFail(c *plan.Call) bool {
-	if c.Function.Routine != nil {
-		return true
-	}
-	switch c.Function.Name {
-	case "=", "<>", "<", "<=", ">", ">=", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@", "&&", "lower", "upper",
-		"length", "char_length", "btrim", "abs":
+	switch f := c.Function; {
+	case isTotal(f) || f.Compares != "":
 		return false
-	case "+", "-", "*": // For other types than numbers and times, these operators have other errors than overflow.
-		return slices.ContainsFunc(c.Arguments, func(a plan.Scalar) bool {
-			return !strings.ContainsRune("NDT", rune(a.Type().Category))
-		})
-	case "||": // The dimensions of arrays must match.
-		return c.Type().Family == types.ArrayFamily
-	case "date_part", "extract", "date_trunc": // The unit must exist.
+	case f.Has(types.ChecksFirstArgument):
 		return !plan.ColumnsOf(c.Arguments[0]).Empty()
-	case "/", "%":
-		divisor, ok := c.Arguments[len(c.Arguments)-1].(*plan.Constant)
-		return !ok || !divisor.Value.Null && isZero(divisor)
+	case f.Has(types.ChecksSecondArgument):
+		return !plan.ColumnsOf(c.Arguments[1]).Empty()
+	case f.Meaning == types.Divide || f.Meaning == types.Modulo:
+		divisor, ok := c.Arguments[1].(*plan.Constant)
+		return !ok || (!divisor.Value.Null && isZero(divisor))
 	}
 	return true
 }
@@ -89,26 +80,15 @@ func queryMayFail(n plan.Node) bool {
 
 func mayOverflow(s plan.Scalar) bool {
 	c, ok := s.(*plan.Call)
-	return ok && plan.IsInteger(c.Type()) && slices.Contains([]string{"+", "-", "*", "abs"}, c.Function.Name)
+	return ok && plan.IsInteger(c.Type()) && c.Function.Has(types.Overflows)
 }
 
 func aggregateMayFail(a plan.AggregateItem) bool { return !isTotal(a.Function) }
 
 func setMayFail(s plan.SetItem) bool { return s.Function != nil && !isTotal(s.Function) }
 
-// isTotal reports whether an aggregate, window or set-returning function is known to accept all inputs.
-func isTotal(f *types.Bound) bool {
-	switch f.Name {
-	case "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "string_agg", "json_agg", "jsonb_agg",
-		"row_number", "rank", "dense_rank", "lag", "lead", "first_value", "last_value", "unnest":
-		return true
-	case "array_agg": // Arrays must not be NULL, and must have the same dimensions.
-		return f.Args[0].Elem == nil
-	case "generate_series": // The step must not be zero.
-		return len(f.Args) == 2
-	}
-	return false
-}
+// isTotal reports whether a function is known to accept all inputs whose result is in range.
+func isTotal(f *types.Bound) bool { return f.Has(types.Total | types.Overflows) }
 
 // guardedKey wraps a join key that may raise an error in a CASE, so that it is computed only for rows that satisfy
 // those join conditions which use only the key's own input. The parameter side holds that input's columns. For other

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // PostgreSQL runs a correlated subquery once for each row, so the rows keep their order. Applications rely on that, as
@@ -71,8 +72,7 @@ func (o *optimizer) noteReordered(n plan.Node) {
 }
 
 func dependsOnOrder(a plan.AggregateItem) bool {
-	return len(a.OrderBy) == 0 && (a.Function.UserDefined ||
-		!slices.Contains([]string{"count", "sum", "avg", "min", "max", "bool_and", "bool_or"}, a.Function.Name))
+	return len(a.OrderBy) == 0 && !a.Function.Has(types.IgnoresOrder)
 }
 
 // isJoinInPostgres reports whether PostgreSQL too turns a condition into a join, as it does with [NOT] EXISTS and IN.

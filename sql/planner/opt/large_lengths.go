@@ -76,8 +76,7 @@ func (o *optimizer) measuredColumn(scan *plan.Scan, s plan.Scalar) (none plan.Ta
 	case *plan.IsNull:
 		argument = x.Argument
 	case *plan.Call:
-		if f := x.Function; f.Name == "octet_length" && f.Routine == nil &&
-			(f.Args[0].OID == types.Text.OID || f.Args[0].OID == types.Bytea.OID) {
+		if x.Function.Meaning == types.ByteLength {
 			argument = x.Arguments[0]
 		}
 	}

@@ -28,5 +28,5 @@ func collatedLikePrefix(x *plan.Call, own plan.ColumnSet) *constraint {
 
 // isCollatedLike reports whether x is MySQL's LIKE, which compares according to a collation and so may ignore case.
 func isCollatedLike(x *plan.Call) bool {
-	return len(x.Arguments) == 2 && x.Function.Name == mysqltypes.Prefix+"like"
+	return len(x.Arguments) == 2 && x.Function.Meaning == types.DialectLike
 }

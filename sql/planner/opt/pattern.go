@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -10,9 +11,8 @@ import (
 // isPattern reports whether c is LIKE, a regular expression match or ^@, any of which may require a fixed prefix.
 func isPattern(c plan.Scalar) bool {
 	call, ok := c.(*plan.Call)
-	return ok && len(call.Arguments) == 2 && call.Function.Routine == nil &&
-		(call.Function.Name == "~~" || call.Function.Name == "~" || call.Function.Name == "^@") &&
-		plan.IsText(call.Arguments[1].Type())
+	matches := []types.Meaning{types.LikeMatch, types.RegexpMatch, types.StartsWith}
+	return ok && slices.Contains(matches, call.Function.Meaning)
 }
 
 // prefixKind says what a pattern requires of the text after its fixed prefix.
@@ -25,11 +25,11 @@ const (
 )
 
 // fixedPrefix returns the text with which all matches of a pattern begin.
-func fixedPrefix(operator, pattern string) (string, prefixKind) {
+func fixedPrefix(operator types.Meaning, pattern string) (string, prefixKind) {
 	switch operator {
-	case "~~":
+	case types.LikeMatch:
 		return likePrefix(pattern)
-	case "~":
+	case types.RegexpMatch:
 		return regexpPrefix(pattern)
 	}
 	return pattern, anythingAfter
@@ -79,7 +79,7 @@ func isPrefix(c plan.Scalar) bool {
 	if !ok {
 		return false
 	}
-	_, kind := fixedPrefix(call.Function.Name, k.Value.S)
+	_, kind := fixedPrefix(call.Function.Meaning, k.Value.S)
 	return kind != patternAfter
 }
 
@@ -90,7 +90,7 @@ func constrainPattern(x *plan.Call, column *plan.Variable) *constraint {
 		return nil
 	}
 	constant := func(s string) plan.Scalar { return &plan.Constant{Value: types.String(s), T: column.T.WithTypmod(-1)} }
-	prefix, kind := fixedPrefix(x.Function.Name, k.Value.S)
+	prefix, kind := fixedPrefix(x.Function.Meaning, k.Value.S)
 	if kind == nothingAfter {
 		return &constraint{column: column.ID, equal: []plan.Scalar{constant(prefix)}, exact: true}
 	}

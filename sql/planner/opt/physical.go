@@ -381,8 +381,8 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 
 // planExtremum plans one aggregate for planExtrema. Its argument is a column of the scan or one of the items.
 func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.AggregateItem) plan.Node {
-	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 ||
-		len(a.OrderBy) > 0 {
+	greatest := a.Function.Meaning == types.Max
+	if (!greatest && a.Function.Meaning != types.Min) || a.Filter != 0 || len(a.OrderBy) > 0 {
 		return nil
 	}
 	c, id := *scan, a.Arguments[0]
@@ -401,7 +401,7 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: value, Negated: true})
 	}
 	c.Columns = keepColumns(scan.Columns, withScalars(plan.ColumnsOf(value), c.Filter))
-	key := plan.OrderKey{ID: id, Descending: a.Function.Name == "max", NullsFirst: a.Function.Name == "max"}
+	key := plan.OrderKey{ID: id, Descending: greatest, NullsFirst: greatest}
 	g := o.groupOf(rows)
 	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})
 	if _, sorts := in.(*plan.Sort); sorts {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // A security barrier separates rows that a user may not see from the user's own expressions. Without one, the optimizer
@@ -50,7 +51,7 @@ func (e *exposure) add(n plan.Node, final bool) {
 	case *plan.Filter:
 		final = final && !slices.ContainsFunc(x.Conditions, func(c plan.Scalar) bool {
 			call, ok := c.(*plan.Call)
-			return !ok || call.Function.Name != plan.RowSecurityCheck
+			return !ok || call.Function.Meaning != types.RowSecurityCheck
 		})
 	case *plan.Project, *plan.Sort, *plan.Aggregate, *plan.Window, *plan.DistinctRows, *plan.LockRows, *plan.Insert,
 		*plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:

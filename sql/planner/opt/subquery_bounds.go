@@ -29,7 +29,8 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 		return hoisted, items
 	}
 	call, ok := c.(*plan.Call)
-	if ok && isSpatialOverlap(call) && slices.ContainsFunc(plan.ColumnsOf(call).IDs(), o.hasInvertedIndex) {
+	if ok && call.Function.Meaning == types.SpatialOverlap &&
+		slices.ContainsFunc(plan.ColumnsOf(call).IDs(), o.hasInvertedIndex) {
 		// A shape is often looked up by a name that is not unique. As with an index scan in PostgreSQL, several rows
 		// are then an error even if the table is empty.
 		hoisted := *call

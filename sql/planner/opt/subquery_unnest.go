@@ -287,7 +287,7 @@ func (o *optimizer) mayChangeSettings() bool {
 		return ok || slices.ContainsFunc(n.Inputs(), firesTriggers)
 	}
 	changes := func(f *types.Bound) bool {
-		return f.Volatility == 'v' && (f.Routine != nil || f.RunsQueries || f.Name == "set_config")
+		return f.Volatility == 'v' && (f.Routine != nil || f.RunsQueries || f.Has(types.ChangesSettings))
 	}
 	return firesTriggers(o.logical.Root) ||
 		plan.AnyNodeScalar(o.logical.Root, func(s plan.Scalar) bool { return plan.AnyCall(s, changes) })
@@ -484,7 +484,8 @@ func (o *optimizer) joinAggregate(
 	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) {
 		return nil, nil, false
 	}
-	// Grouping first would also compute the groups that match no outer row.
+	// Grouping first would also compute the groups that match no outer row. It also needs to know each result for no
+	// rows, which is declared for all aggregates that cannot fail.
 	if grouped, on, ok := o.groupByCorrelation(inner, on); ok &&
 		!slices.ContainsFunc(agg.Aggregates, aggregateMayFail) {
 		join := &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, On: on}
@@ -536,7 +537,7 @@ func (o *optimizer) groupByRow(
 func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar {
 	counts := plan.ColumnSet{}
 	for _, a := range aggregates {
-		if a.Function.Name == "count" || a.Function.Name == "regr_count" {
+		if a.Function.Has(types.ZeroWithoutRows) {
 			counts.Add(a.ID)
 		}
 	}

@@ -86,11 +86,5 @@ func looksAhead(f plan.WindowItem) bool {
 		end := f.Frame.End
 		return end.Kind > plan.CurrentRow || end.Offset != nil && end.Offset.Type().OID == types.IntervalOID
 	}
-	switch f.Function.Name {
-	case "row_number", "rank", "dense_rank":
-		return false
-	case "lag":
-		return len(f.Arguments) > 1 // The offset may be negative.
-	}
-	return true
+	return !f.Function.Has(types.LooksOnlyBack)
 }

@@ -5,8 +5,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-const ttlCutoff = "ttl_cutoff"
-
 // Unexpired returns the condition that hides the expired rows of a table with row TTL. column is the TTL column.
 //
 // The condition is (column <= ttl_cutoff(ttl)) IS NOT TRUE. That form passes NULLs, and does not tempt the optimizer to
@@ -19,7 +17,11 @@ func Unexpired(t *catalog.Table, column Scalar) (Scalar, error) {
 	}
 	// The argument serves EXPLAIN, and the comparison of conditions.
 	ttl := &Constant{Value: types.IntervalOf(types.IntervalValue{Micros: e.TTL.Microseconds()}), T: types.Interval}
-	cutoff := InternalCall(ttlCutoff, 's', types.TimestampTZ, []Scalar{ttl},
+	f := types.Overload{
+		Name: "ttl_cutoff", Volatility: 's', Return: types.TimestampTZ, Meaning: types.ExpiryCutoff,
+		Traits: types.FixedInStatement,
+	}
+	cutoff := DeclaredCall(f, []Scalar{ttl},
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			if t.Past != nil {
 				return types.Int(e.Cutoff(types.TimestampOf(ctx.Clock.TimeOf(t.Past.At)))), nil
@@ -41,5 +43,5 @@ func IsUnexpired(condition Scalar) bool {
 		return false
 	}
 	cutoff, ok := expired.Arguments[1].(*Call)
-	return ok && cutoff.Function.Name == ttlCutoff && cutoff.Function.OID == 0
+	return ok && cutoff.Function.Meaning == types.ExpiryCutoff
 }

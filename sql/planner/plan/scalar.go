@@ -57,18 +57,19 @@ type Call struct {
 	WrittenAsSubscript bool
 }
 
-// AutoIncrement names the internal function that generates the values of an AUTO_INCREMENT column.
-const AutoIncrement = "auto_increment"
-
 // InternalCall returns a call of a function that is not accessible by name in SQL. eval is called for NULL arguments
 // too.
 func InternalCall(name string, volatility byte, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
-	ts := make([]*types.T, len(arguments))
+	return DeclaredCall(types.Overload{Name: name, Volatility: volatility, Return: t}, arguments, eval)
+}
+
+// DeclaredCall is InternalCall for a function that also has a Meaning or Traits.
+func DeclaredCall(f types.Overload, arguments []Scalar, eval types.EvalFunc) *Call {
+	f.Args, f.CalledOnNull, f.Eval = make([]*types.T, len(arguments)), true, eval
 	for i, a := range arguments {
-		ts[i] = a.Type()
+		f.Args[i] = a.Type()
 	}
-	function := &types.Overload{Name: name, Args: ts, Return: t, Volatility: volatility, CalledOnNull: true, Eval: eval}
-	bound := &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval}
+	bound := &types.Bound{Overload: &f, Args: f.Args, Return: f.Return, CalledOnNull: true, Eval: eval}
 	bound.CountIrreversibleCalls()
 	return &Call{Function: bound, Arguments: arguments}
 }
@@ -380,7 +381,3 @@ func (*RowOf) scalar()       {}
 func (*Field) scalar()       {}
 func (*Subscript) scalar()   {}
 func (*Subquery) scalar()    {}
-
-// RowSecurityCheck names the internal function that raises an error unless its argument is true. It is volatile so that
-// the optimizer does not move it.
-const RowSecurityCheck = "row_security_check"

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -70,21 +69,11 @@ func ownVolatility(s Scalar) byte {
 	return 'i'
 }
 
-// CastsArgumentsToText reports whether PostgreSQL defines a function as an SQL function that casts its arguments to
-// text.
-func CastsArgumentsToText(f *types.Bound) bool {
-	switch cmp.Or(f.Procedure, f.Name) {
-	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
-		return true
-	}
-	return false
-}
-
 // callVolatility returns the volatility of a call. A few functions, such as text || anynonarray and quote_literal, are
 // declared stable only because they cast an argument of any type to text. PostgreSQL inlines them, so their real
 // volatility is that of the cast. For example, name || id is immutable for an integer id.
 func callVolatility(e *Call) byte {
-	if CastsArgumentsToText(e.Function) {
+	if e.Function.Has(types.CastsToText) {
 		for _, a := range e.Arguments {
 			if cast, ok := types.FindCast(a.Type(), types.Text, types.ExplicitCast); !ok || cast.Volatility != 'i' {
 				return e.Function.Volatility
@@ -303,14 +292,11 @@ func RowEqualities(e *Subquery) (left, right []Scalar) {
 	return left, right
 }
 
-// fixedFunctions are stable, but their results cannot change during a statement, whatever else it does.
-var fixedFunctions = []string{"now", "transaction_timestamp", "statement_timestamp", "current_database", ttlCutoff}
-
 // ReadsSettings reports whether the result of a function may change during a statement although it is not volatile.
 // That is so for nearly all stable functions, because a volatile function, a trigger or a SET between two fetches from
 // a cursor can change a setting.
 func ReadsSettings(f *types.Bound) bool {
-	return f.Volatility == 's' && !slices.Contains(fixedFunctions, f.Name)
+	return f.Volatility == 's' && !f.Has(types.FixedInStatement)
 }
 
 // DependsOnSettings reports whether s, or a subquery in it, has a call for which ReadsSettings is true or a stable

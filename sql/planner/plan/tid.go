@@ -6,8 +6,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-const tidFunction = "ctid"
-
 // TIDOf returns the value of the system column ctid for a row of t, which must include the primary key.
 func (b *Builder) TIDOf(t *catalog.Table, row []TableColumn) Scalar {
 	var key []Scalar
@@ -15,18 +13,17 @@ func (b *Builder) TIDOf(t *catalog.Table, row []TableColumn) Scalar {
 	for _, c := range t.Primary.Columns {
 		key, ts = append(key, b.Variable(FindColumn(row, c.Column))), append(ts, t.Column(c.Column).Type)
 	}
-	call := strictCall(tidFunction, types.Tid, key, func(_ *types.Context, key []types.Datum) (types.Datum, error) {
+	call := strictCall("ctid", types.Tid, key, func(_ *types.Context, key []types.Datum) (types.Datum, error) {
 		return rowenc.TID(ts, key)
 	})
-	call.Function.Overload.Args = ts
+	call.Function.Overload.Args, call.Function.Meaning = ts, types.KeyToTID
 	return call
 }
 
 // KeyInTID returns the columns of the primary key, and their types, if s is a result of TIDOf that can be inverted.
 // Otherwise it returns nil.
 func KeyInTID(s Scalar) ([]Scalar, []*types.T) {
-	if c, ok := s.(*Call); ok && c.Function.OID == 0 && c.Function.Name == tidFunction &&
-		rowenc.CanDecodeTID(c.Function.Overload.Args) {
+	if c, ok := s.(*Call); ok && c.Function.Meaning == types.KeyToTID && rowenc.CanDecodeTID(c.Function.Overload.Args) {
 		return c.Arguments, c.Function.Overload.Args
 	}
 	return nil, nil

@@ -55,13 +55,13 @@ func (in *Inspector) IndexProperty(
 
 func keyColumnProperties(t *catalog.Table, ix *catalog.Index, position int) map[string]bool {
 	m, key := access.MethodOf(ix), ix.Columns[position]
-	class, columnType := access.ClassOf(t, ix, position), t.Column(key.Column).Type
+	class := access.ClassOf(t, ix, position)
 	return map[string]bool{
 		"asc": m.CanOrder && !key.Descending, "desc": key.Descending,
 		"nulls_first": key.NullsFirst, "nulls_last": m.CanOrder && !key.NullsFirst,
 		"orderable": m.CanOrder, "search_array": m.CanOrder, "returnable": ix.IsOrdered(),
 		"search_nulls":       m.Name != "hash" && m.Name != "gin" && m.Name != "bloom" && !m.IsVector(),
-		"distance_orderable": m.IsVector() || class != nil && class.SupportsNearest(columnType, "<->", columnType),
+		"distance_orderable": class != nil && class.HasDistance(),
 	}
 }
 

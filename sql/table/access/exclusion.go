@@ -32,15 +32,18 @@ type group struct {
 func groupOf(ix *catalog.Index, codecs []codec) group {
 	g := group{searched: -1}
 	for i, oid := range ix.Exclusion {
-		operator := OperatorName(oid)
+		var compares types.Comparison
+		if operator, ok := types.OperatorByOID(oid); ok {
+			compares = operator.Compares
+		}
 		switch codecs[i].(type) {
 		case hashCodec, orderedCodec:
-			if operator == "=" && len(codecs) > 1 {
+			if compares == types.Equal && len(codecs) > 1 {
 				g.equal = append(g.equal, i)
 				continue
 			}
 		}
-		if g.searched < 0 && operator != "<>" {
+		if g.searched < 0 && compares != types.NotEqual {
 			g.searched = i
 		}
 	}
@@ -66,8 +69,11 @@ func ExclusionOperators(t *catalog.Table, ix *catalog.Index) (operators []*types
 }
 
 // CanExclude reports whether an exclusion constraint can use a commutative operator on a column of type t.
-func (c *Class) CanExclude(t *types.T, operator string) bool {
-	return c.Supports(t, operator, t) || operator == "<>" && (c.Extension == "btree_gist" || c.Input == "inet")
+func (c *Class) CanExclude(t *types.T, operator *types.Overload) bool {
+	if operator.Compares == types.NotEqual {
+		return c.Extension == "btree_gist" || (!c.orders && c.has(operator))
+	}
+	return c.Supports(t, operator, t)
 }
 
 // FirstTerm returns the key of a row's first entry without its primary key, or nil if the row has no entries.

@@ -10,23 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/types/geometry"
 )
 
-// impliedOperators has the operator that holds for the first two arguments of a function of postgis if that returns
-// true. For ST_DWithin, it holds once one of them is widened by the third argument.
-var impliedOperators = map[string]string{
-	"st_intersects": "&&", "st_contains": "&&", "st_containsproperly": "&&", "st_within": "&&", "st_covers": "&&",
-	"st_coveredby": "&&", "st_touches": "&&", "st_crosses": "&&", "st_overlaps": "&&", "st_dwithin": "&&",
-	"st_equals": "~=", "st_orderingequals": "~=",
-}
-
-// ImpliedOperator returns the commutative operator by which an index can search for a call of a function, or "". If the
-// call has a third argument, that is the radius for Index.Within.
-func ImpliedOperator(f *types.Bound) string {
-	if f.OID.Extension() != types.PostGIS || len(f.Args) < 2 || !f.Args[0].IsSpatial() {
-		return ""
-	}
-	return impliedOperators[f.Name]
-}
-
 // geometryCodec serves the type geometry with the terms of shapeCodec. An empty geometry has none.
 type geometryCodec struct{ *boxSearch }
 

@@ -11,23 +11,23 @@ import (
 
 // metric is the distance that an operator class of a vector index orders by.
 type metric struct {
-	operator string
-	measure  pgvector.Measure
-	input    *types.T
+	measure pgvector.Measure
+	input   *types.T
 }
 
-// metrics is keyed by the middle of a class's name, such as halfvec_l2_ops.
+// metrics is keyed by the name of the only operator of a class.
 var metrics = map[string]metric{
-	"l2":      {operator: "<->", measure: pgvector.Euclidean},
-	"cosine":  {operator: "<=>", measure: pgvector.Cosine},
-	"ip":      {operator: "<#>", measure: pgvector.NegativeInnerProduct},
-	"l1":      {operator: "<+>", measure: pgvector.Taxicab},
-	"hamming": {operator: "<~>", measure: pgvector.Hamming},
-	"jaccard": {operator: "<%>", measure: pgvector.Jaccard},
+	"<->": {measure: pgvector.Euclidean},
+	"<=>": {measure: pgvector.Cosine},
+	"<#>": {measure: pgvector.NegativeInnerProduct},
+	"<+>": {measure: pgvector.Taxicab},
+	"<~>": {measure: pgvector.Hamming},
+	"<%>": {measure: pgvector.Jaccard},
 }
 
 func metricOf(c *Class) metric {
-	m := metrics[strings.Split(c.Name, "_")[1]]
+	operator, _, _ := strings.Cut(c.operators[0], "(")
+	m := metrics[operator]
 	m.input = c.InputType()
 	return m
 }

@@ -24,7 +24,9 @@ const (
 	Max
 )
 
-var functions = map[string]Function{"count": Count, "sum": Sum, "avg": Average, "min": Min, "max": Max}
+var functions = map[types.Meaning]Function{
+	types.Count: Count, types.Sum: Sum, types.Average: Average, types.Min: Min, types.Max: Max,
+}
 
 // Aggregate is a call of an aggregate function in a view's query.
 type Aggregate struct {
@@ -39,7 +41,7 @@ type Aggregate struct {
 // NewAggregate returns the Aggregate for a function, without its Number. If the function cannot be maintained exactly,
 // it returns the reason instead.
 func NewAggregate(f *types.Bound, input *types.T) (_ Aggregate, reason string) {
-	function, ok := functions[f.Name]
+	function, ok := functions[f.Meaning]
 	if !ok {
 		return Aggregate{}, "the aggregate function " + cmp.Or(f.RoutineName, f.Name)
 	}

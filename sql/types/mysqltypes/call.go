@@ -109,7 +109,9 @@ const (
 	plain     traits = 0
 	seesNulls traits = 1 << iota
 	stable           // depends on the session or the statement
-	volatile
+	volatile         // has no effect that a retry would repeat
+	stateless        // volatile, and no other call can observe it
+	isLike
 )
 
 // parameterTypes maps each parameter letter to the type that an untyped statement parameter gets in that position.
@@ -127,7 +129,11 @@ func init() {
 		}
 		switch {
 		case f.traits&volatile != 0:
-			o.Volatility = 'v'
+			o.Volatility, o.Traits = 'v', types.RetrySafe
+		case f.traits&stateless != 0:
+			o.Volatility, o.Traits = 'v', types.RetrySafe|types.Stateless
+		case f.traits&isLike != 0:
+			o.Meaning = types.DialectLike
 		case f.traits&stable != 0:
 			o.Volatility = 's'
 		}
@@ -215,6 +221,8 @@ type Session interface {
 	AutoIncrement(sequence types.OID, given types.Datum, call types.Call) (int64, error)
 	// GroupConcatLimit returns group_concat_max_len, in bytes.
 	GroupConcatLimit() int
+	// ChecksForeignKeys reports whether the session is in this dialect and has foreign_key_checks = 1.
+	ChecksForeignKeys() bool
 }
 
 // SessionOf returns the session of a context, or 55000 if there is none.

@@ -104,7 +104,7 @@ var clockFunctions = []function{
 	{"curtime current_time", "|i", ofClock(Time), currentTime((*call).now), stable},
 	{
 		"sysdate", "|i", ofClock(Datetime), currentTime(func(c *call) time.Time { return c.local(c.ctx.ClockTime()) }),
-		volatile,
+		stateless,
 	},
 	{"utc_timestamp", "|i", ofClock(Datetime), currentTime(universal), stable},
 	{"utc_date", "", aDate, currentTime(universal), stable},

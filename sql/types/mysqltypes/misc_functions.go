@@ -102,7 +102,7 @@ var otherFunctions = []function{
 	{"uuid", "", aText, func(c *call) types.Datum {
 		id, err := uuid.NewUUID()
 		return c.checked(types.String(id.String()), err)
-	}, volatile},
+	}, stateless},
 	{"uuid_to_bin", "s|i", someBytes, func(c *call) types.Datum {
 		id, err := uuid.Parse(c.text(0))
 		if c.optionalInteger(1, 0) != 0 { // Put the slowest-changing parts of the timestamp first.

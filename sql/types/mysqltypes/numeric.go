@@ -89,7 +89,7 @@ var numericFunctions = []function{
 	{"pi", "", aDouble, func(*call) types.Datum { return types.Float(math.Pi) }, plain},
 	{"pow power", "dd", aDouble, power, plain},
 	{"radians", "d", aDouble, ofDouble(func(x float64) float64 { return x * (math.Pi / 180) }), plain},
-	{"rand", "", aDouble, func(*call) types.Datum { return types.Float(rand.Float64()) }, volatile},
+	{"rand", "", aDouble, func(*call) types.Datum { return types.Float(rand.Float64()) }, stateless},
 	{"round", "n|i", sameNumber, rounding(apd.RoundHalfUp, math.RoundToEven), plain},
 	{
 		"sign", "n", anInteger,

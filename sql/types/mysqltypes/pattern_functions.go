@@ -15,7 +15,7 @@ import (
 var patternFunctions = []function{
 	{"like", "ss|s", aBoolean, func(c *call) types.Datum {
 		return types.Bool(c.characters(0, 1).like(c, c.text(0), c.text(1), c.optionalText(2, `\`)))
-	}, plain},
+	}, isLike},
 	{"regexp_like", "ss|s", aBoolean, func(c *call) types.Datum {
 		found, err := c.regexp(2).find(c.ctx, c.text(0), 0)
 		return c.checked(types.Bool(found != nil), err)

@@ -114,6 +114,9 @@ func (r *registry) operators(t *types.T, result string, all ...operator) {
 		o.Commutator, o.Negator = oids[op.commutator], oids[op.negator]
 		o.Mergeable, o.Hashable = op.name == "=", op.name == "="
 		o.Compares = comparisons[op.function]
+		if slices.Contains([]string{"overlaps", "contains", "within", "same"}, op.function) {
+			o.Meaning, o.Traits = types.SpatialOverlap, types.Total
+		}
 		types.RegisterOperator(op.name, o)
 	}
 }

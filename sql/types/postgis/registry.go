@@ -30,6 +30,7 @@ func init() {
 		first := types.OID(firstOID + i*groupSize)
 		define(&registry{next: first, end: first + groupSize})
 	}
+	declareImplications()
 	types.RegisterLacking(types.PostGIS, strings.Fields(lacking))
 }
 

@@ -25,7 +25,7 @@ func relation(r planar.Relation, converse bool) func(call) (datum, error) {
 	}
 }
 
-// defineRelations declares the predicates. sql/table/access lists those that an index can serve.
+// defineRelations declares the predicates.
 func defineRelations(r *registry) {
 	for number, name := range [...]string{
 		planar.Contains: "contains", planar.ContainsProperly: "containsproperly", planar.Covers: "covers",
@@ -124,4 +124,24 @@ func defineValidity(r *registry) {
 		}
 		return c.record(types.Bool(false), types.String(d.Reason), encoded(shape{}.NewPoint(d.Location)))
 	})
+}
+
+// impliedOperators has the predicates that an index can serve, and the operators of their Overload.Implies.
+var impliedOperators = map[string]string{
+	"st_intersects": "&&", "st_contains": "&&", "st_containsproperly": "&&", "st_within": "&&", "st_covers": "&&",
+	"st_coveredby": "&&", "st_touches": "&&", "st_crosses": "&&", "st_overlaps": "&&", "st_dwithin": "&&",
+	"st_equals": "~=", "st_orderingequals": "~=",
+}
+
+// declareImplications completes the predicates once all operators have been registered.
+func declareImplications() {
+	for name, implied := range impliedOperators {
+		for _, f := range types.MemberFunctions(name) {
+			for _, operator := range types.MemberOperators(implied) {
+				if operator.Args[0] == f.Args[0] && operator.Args[1] == f.Args[1] {
+					f.Meaning, f.Implies = types.SpatialOverlap, operator.OID
+				}
+			}
+		}
+	}
 }

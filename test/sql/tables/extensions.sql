@@ -81,11 +81,23 @@ select own, castcontext from pg_cast join own_functions p on p.oid = castfunc or
 
 -- Table: sql/table/access/classes.tsv
 -- The fields are the OID, the method, the name, the family's OID, the input type, whether the class is the default,
--- the stored type's OID, the extension, and the family's name. To add a class, write its first four fields.
+-- the stored type's OID, the extension, and the family's name. The next is = if the family has only hashable
+-- operators, and < if it has only those of B-trees and their negators. The last lists its other operators, and all of
+-- them for any other family. To add a class, write its first four fields.
 select tabs(f[1:4]), typname, opcdefault, case when opckeytype < 16384 then opckeytype else 0 end,
-    coalesce(extname, '-'), opfname
+    coalesce(extname, '-'), opfname, kind, coalesce((
+        select string_agg(format('%s(%s,%s)', oprname, l.typname, r.typname), ' '
+            order by amopstrategy, l.typname collate "C", r.typname collate "C")
+        from pg_amop join pg_operator o on o.oid = amopopr
+            join pg_type l on l.oid = oprleft join pg_type r on r.oid = oprright
+        where amopfamily = y.oid and (kind = '-' or amoppurpose = 'o')), '-')
 from stored('classes.tsv') left join pg_am a on amname = f[2]
     left join pg_opclass c on opcmethod = a.oid and opcname = f[3]
     left join pg_type t on t.oid = opcintype left join pg_opfamily y on y.oid = opcfamily
-    left join pg_depend on objid = c.oid and deptype = 'e' left join pg_extension e on e.oid = refobjid
+    left join pg_depend on objid = c.oid and deptype = 'e' left join pg_extension e on e.oid = refobjid,
+    lateral (
+        select case when amname = 'hash' or every(oprcanhash) then '='
+            when every(exists (select from pg_amop b where b.amopmethod = 403 and b.amopopr in (o.oid, oprnegate)))
+            then '<' else '-' end as kind
+        from pg_amop join pg_operator o on o.oid = amopopr where amopfamily = y.oid and amoppurpose = 's') k
 order by n;
