@@ -117,7 +117,7 @@ func (a *alteration) recordUnresolvedKey(ctx context.Context, k *parser.Constrai
 		Name: k.Name, Columns: k.Columns, Schema: cmp.Or(k.References.Schema, a.schema.Name), Table: k.References.Name,
 		ReferencedColumns: k.ReferencedColumns, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
 	})
-	a.env.report.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is created",
+	a.env.report.notice(pgerror.SuccessfulCompletion, "the foreign key to %q waits until that table is created",
 		k.References.Name)
 	return true, nil
 }
@@ -223,7 +223,7 @@ func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catal
 	setActions(key, k.OnDelete, k.OnUpdate)
 	_, err = c.makeForeignKey(ctx, key)
 	if isMisfit(err) && !(isOwn && isDue) {
-		env.report.notice(pgerror.SuccessfulCompletion, "a foreign key of table %q does not fit %q, and has no effect",
+		env.report.notice(pgerror.SuccessfulCompletion, "a foreign key of table %q does not fit %q, and still waits",
 			t.Name, k.Table)
 		return nil
 	}
