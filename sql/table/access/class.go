@@ -147,7 +147,7 @@ type codec interface {
 	// addTerms adds the terms of a value that is not NULL. It may add one more than once.
 	addTerms(ctx *types.Context, terms *termList, v types.Datum) error
 	// supports reports whether query accepts the condition "column operator operand". Here and in query, the operator
-	// is a member of the column's class, within which its name identifies it.
+	// is one that the class knows, among which its name identifies it.
 	supports(operator string, operand *types.T) bool
 	// query returns a Query that matches at least the values for which the condition is true. v is not NULL.
 	query(ctx *types.Context, operator string, operand *types.T, v types.Datum) (Query, error)
@@ -204,20 +204,41 @@ func (c *Class) ComparesValues(t *types.T) bool {
 	return false
 }
 
-// has reports whether an operator is a member of the class. It does not matter whether its name is that of one.
-func (c *Class) has(o *types.Overload) bool {
+// furtherOperators are those that an index can serve in Cairn, but not in PostgreSQL.
+const furtherOperators = `>^(box,box) <^(box,box) @>(polygon,point) @>(circle,point) @>(_ltree,ltree) <->(box,box)
+	<->(point,box) <->(point,circle) <->(point,polygon) <->(polygon,polygon) <->(polygon,circle) <->(circle,circle)
+	<->(circle,polygon)`
+
+// searchable has the operators that the codecs know. All classes for a type share a codec, so one of them can also
+// serve the operators of the others.
+var searchable = sync.OnceValue(func() map[string]bool {
+	all := map[string]bool{}
+	for operator := range strings.FieldsSeq(furtherOperators) {
+		all[operator] = true
+	}
+	for _, c := range Classes() {
+		for _, operator := range c.operators {
+			all[operator] = true
+		}
+	}
+	return all
+})
+
+// knows reports whether an operator is declared for the class's codec. It is not enough to have the name of such a one.
+func (c *Class) knows(o *types.Overload) bool {
 	if o.UserDefined || !o.IsOperator() || len(o.Args) != 2 {
 		return false
 	}
-	if (c.hashes && o.IsEquality()) || (c.orders && o.Compares != "") {
-		return true
+	signature := o.Name + "(" + o.Args[0].Name + "," + o.Args[1].Name + ")"
+	if c.hashes || c.orders || c.Method.IsVector() {
+		return (o.Compares != "" && !c.Method.IsVector()) || slices.Contains(c.operators, signature)
 	}
-	return slices.Contains(c.operators, o.Name+"("+o.Args[0].Name+","+o.Args[1].Name+")")
+	return searchable()[signature]
 }
 
 // Supports reports whether the class can search a column of type t for the condition "column operator operand".
 func (c *Class) Supports(t *types.T, operator *types.Overload, operand *types.T) bool {
-	return !c.Method.IsVector() && c.has(operator) && c.codecFor(t).supports(operator.Name, operand)
+	return !c.Method.IsVector() && c.knows(operator) && c.codecFor(t).supports(operator.Name, operand)
 }
 
 // SupportsComparison is Supports for two values of the type t, if ComparesValues is true.
@@ -228,8 +249,11 @@ func (c *Class) SupportsComparison(t *types.T, comparison types.Comparison) bool
 // SupportsNearest reports whether the class can find the rows for which "column operator operand", a distance, is
 // smallest.
 func (c *Class) SupportsNearest(t *types.T, operator *types.Overload, operand *types.T) bool {
+	if c.Method.Name != "gist" && c.Method.Name != "spgist" {
+		return c.Method.IsVector() && c.knows(operator)
+	}
 	m, ok := c.codecFor(t).(measurer)
-	return c.has(operator) && (c.Method.IsVector() || (ok && m.measures(operator.Name, operand)))
+	return ok && c.knows(operator) && m.measures(operator.Name, operand)
 }
 
 // HasDistance reports whether the class has an operator by which an index can order its rows.

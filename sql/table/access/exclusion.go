@@ -71,7 +71,7 @@ func ExclusionOperators(t *catalog.Table, ix *catalog.Index) (operators []*types
 // CanExclude reports whether an exclusion constraint can use a commutative operator on a column of type t.
 func (c *Class) CanExclude(t *types.T, operator *types.Overload) bool {
 	if operator.Compares == types.NotEqual {
-		return c.Extension == "btree_gist" || (!c.orders && c.has(operator))
+		return c.Extension == "btree_gist" || c.Input == "inet"
 	}
 	return c.Supports(t, operator, t)
 }

@@ -62,7 +62,8 @@ INSERT INTO child VALUES (7, 77, NULL, NULL)
 DELETE FROM parent WHERE id = 5
 DROP TABLE parent
 SET foreign_key_checks = 1
-«INSERT ¦ INSERT IGNORE ¦ REPLACE» INTO child VALUES (9, «99 ¦ NULL», NULL, NULL)
+«INSERT ¦ INSERT IGNORE ¦ REPLACE» INTO child VALUES (9, 99, NULL, NULL)
+INSERT INTO child VALUES (9, NULL, NULL, NULL)
 UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 7
 SELECT * FROM child
 SET foreign_key_checks = 0
