@@ -57,6 +57,7 @@ func (m *mysqlSession) rules() dialectRules {
 // configureExecutor passes foreign_key_checks to the executor, and lets it report unused AUTO_INCREMENT values.
 func (m *mysqlSession) configureExecutor(e *exec.Env) {
 	e.SkipForeignKeyChecks, e.NotInserted = m.skipsForeignKeyChecks(), m.notInserted
+	e.CheckUnresolvedKeys = m.active() && !e.SkipForeignKeyChecks
 }
 
 // discard resets the variables and LAST_INSERT_ID(), for DISCARD ALL.

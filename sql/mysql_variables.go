@@ -237,9 +237,6 @@ func (m *mysqlSession) putPermanently(g *settings.Parameter, value string) {
 	}
 }
 
-// ChecksForeignKeys implements mysqltypes.Session.
-func (m *mysqlSession) ChecksForeignKeys() bool { return m.active() && !m.variables.skipKeyChecks }
-
 // skipsForeignKeyChecks reports whether foreign_key_checks = 0 is in effect.
 func (m *mysqlSession) skipsForeignKeyChecks() bool {
 	return m.variables.skipKeyChecks && m.active()

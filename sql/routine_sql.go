@@ -215,6 +215,9 @@ func (c *sqlCall) isRefused(n *nestedStatement) bool {
 	return n.plan == nil || c.function.Volatility != 'v' && !n.plan.cached.plan.ReadOnly
 }
 
+// Function implements bind.FunctionVariables.
+func (c *sqlCall) Function() *catalog.Function { return c.function }
+
 // Conflict implements bind.Variables. In a SQL routine, a column hides a parameter of the same name.
 func (*sqlCall) Conflict() bind.Conflict { return bind.UseColumn }
 

@@ -134,6 +134,9 @@ type Env struct {
 	// SkipForeignKeyChecks disables the checks and referential actions of the foreign keys that have ChecksOptional
 	// set.
 	SkipForeignKeyChecks bool
+	// CheckUnresolvedKeys enforces the foreign keys whose referenced table is missing. PostgreSQL's dialect does not
+	// know them, so that a dump can restore the rows of their tables.
+	CheckUnresolvedKeys bool
 	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
 	// Logger, which may be nil, also gets the warnings about work that stays committed if the statement fails.

@@ -58,12 +58,39 @@ func (u *upsert) notInserted(row []types.Datum) {
 	}
 }
 
+// checkUnresolvedKeys returns 23503 if the change of old to row, either of which may be nil, sets a foreign key whose
+// referenced table is missing to a value without a NULL.
+func (rt *runtime) checkUnresolvedKeys(t *catalog.Table, old, row []types.Datum) error {
+	if row == nil || !rt.env.CheckUnresolvedKeys {
+		return nil
+	}
+	for _, k := range t.UnresolvedKeys {
+		var columns []catalog.ColumnID
+		for _, name := range k.Columns {
+			if c := t.ColumnNamed(name); c != nil && !row[c.ID-1].Null {
+				columns = append(columns, c.ID)
+			}
+		}
+		if len(columns) == len(k.Columns) && (old == nil || !identicalIn(t, old, row, columns)) {
+			return pgerror.Newf(pgerror.ForeignKeyViolation,
+				"insert or update on table %q violates its foreign key to the missing table %q", t.Name, k.Table)
+		}
+	}
+	return nil
+}
+
 // checkReferencesNow checks the foreign keys of a new row before it is written, because INSERT IGNORE must skip a
 // violating row instead of failing at the end of the statement. It does nothing for other statements. The own parameter
 // holds the row's keys in the table's unique indexes, so that a row may reference itself.
 func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own [][]byte) error {
+	if !u.conflict.SkipViolations {
+		return nil
+	}
+	if err := u.rt.checkUnresolvedKeys(u.table, nil, row); err != nil {
+		return err
+	}
 	k := &u.rt.keyChecks
-	for i := 0; u.conflict.SkipViolations && i < len(u.table.ForeignKeys); i++ {
+	for i := range u.table.ForeignKeys {
 		fk := &u.table.ForeignKeys[i]
 		values := valuesOf(row, fk.Columns)
 		if !k.enforced(fk, false) || slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {

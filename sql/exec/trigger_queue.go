@@ -150,6 +150,11 @@ func (s *triggerSet) endStatement(ctx context.Context) error {
 // rowChanged queues the work that follows from a change to a row of t: foreign key checks, referential actions and the
 // AFTER ROW triggers in s, which may be nil. old is nil for an insertion, and row for a deletion.
 func (rt *runtime) rowChanged(ctx context.Context, t *catalog.Table, s *triggerSet, old, row []types.Datum) error {
+	if len(t.UnresolvedKeys) > 0 {
+		if err := rt.checkUnresolvedKeys(t, old, row); err != nil {
+			return err
+		}
+	}
 	if s != nil && (len(s.after) > 0 || s.keepsOld || s.keepsNew || s.capture != nil) {
 		if queued, err := s.queueRow(ctx, old, row); err != nil || queued {
 			return err

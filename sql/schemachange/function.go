@@ -23,6 +23,16 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err != nil {
 		return err
 	}
+	if s.MySQL && !s.Replace { // That dialect has no overloads.
+		name := catalog.Name{Schema: env.objects.schemaName(f.Schema), Object: f.Name}
+		others, err := env.catalog.Functions(ctx, name)
+		if err != nil {
+			return err
+		}
+		if len(others) > 0 {
+			return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists", f.Name)
+		}
+	}
 	old, err := definitionLike(ctx, env, f)
 	switch {
 	case err != nil:

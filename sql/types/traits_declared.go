@@ -15,6 +15,8 @@ var declarations = []declaration{
 		timestamp_pl_interval timestamp_mi_interval timestamp_mi interval_pl_timestamp
 		timestamptz_pl_interval timestamptz_mi_interval interval_pl_timestamptz
 		interval_pl interval_mi interval_um interval_mul mul_d_interval`},
+	{0, ChecksSecondArgument, `interval_div cash_div_cash cash_div_flt4 cash_div_flt8 cash_div_int2 cash_div_int4
+		cash_div_int8`},
 	{0, ChecksFirstArgument, `date_part extract date_trunc(text,timestamp) date_trunc(text,timestamptz)
 		date_trunc(text,interval)`},
 
@@ -25,6 +27,10 @@ var declarations = []declaration{
 		jsonb_contains jsonb_contained arraycontains arraycontained arrayoverlap network_overlap
 		range_overlaps range_contains range_contained_by range_contains_elem elem_contained_by_range
 		multirange_overlaps_multirange multirange_overlaps_range multirange_contains_elem multirange_contains_range
+		multirange_contains_multirange multirange_contained_by_multirange multirange_contained_by_range
+		range_contains_multirange range_contained_by_multirange range_overlaps_multirange elem_contained_by_multirange
+		poly_overlap poly_contain poly_contained circle_overlap circle_contain circle_contained circle_contain_pt
+		pt_contained_circle cube.cube_overlap cube.cube_contains cube.cube_contained hstore.hs_concat
 		box_overlap box_contain box_contained box_contain_pt on_pb poly_contain_pt pt_contained_poly
 		hstore.fetchval hstore.hs_contains hstore.hs_contained ltree.ltree_isparent ltree.ltree_risparent
 		unnest generate_series(int4,int4) generate_series(int8,int8)`},

@@ -107,6 +107,7 @@ func (l *lowering) createFunction() parser.Node {
 		isBinary := t.Storage().IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
 		l.refuseIf(len(c.Options) > 0 || c.Tp.GetCollate() != "" && t.Storage().IsCollatable() || isBinary,
 			"a collation or an attribute of a stored function's parameter or result")
+		l.refuseIf(t.Name == "bit", "a stored function with a parameter or a result of the type BIT")
 		if i == 0 {
 			out.Returns, result = typeName(t.Storage()), t
 			continue
@@ -117,7 +118,6 @@ func (l *lowering) createFunction() parser.Node {
 		if t.Name == "timestamp" {
 			wide = types.TimestampTZ
 		}
-		l.refuseIf(t.Name == "bit", "a parameter of the type BIT")
 		declared = append(declared, declaredParameter{name(c.Name.Name), t})
 		out.Parameters = append(out.Parameters, parser.FunctionParameter{
 			Name: name(c.Name.Name), Type: typeName(wide),

@@ -46,6 +46,12 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if e.LooseCoercion && len(e.Arguments) == 2 && slices.Equal(e.Names, []string{mysqltypes.DeclaredFunction}) {
 		return b.declaredValue(s, e)
 	}
+	if e.LooseCoercion && mysqltypes.IsCurrentDatabase(e.Names[len(e.Names)-1]) {
+		home, err := b.homeSchema()
+		if home != "" || err != nil {
+			return &plan.Constant{Value: types.String(home), T: mysqltypes.Text}, err
+		}
+	}
 	e, err := b.withoutVoidParameters(s, e)
 	if err != nil {
 		return nil, err

@@ -564,3 +564,11 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 
 // ambiguousParameter is SQLSTATE 42P08.
 const ambiguousParameter = "42P08"
+
+// castResult returns the type t with the collation that a cast of x gives it.
+func (b *binder) castResult(x plan.Scalar, t *types.T) *types.T {
+	if x.Type().OID == t.OID {
+		return t.CollatedAs(x.Type())
+	}
+	return b.builtInResolution().CastResult(x.Type(), t.WithCollation(nil, false))
+}

@@ -44,8 +44,8 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 		}
 		for i := range elements {
 			own := target
-			if from := elements[i].Type(); from.IsCollatable() && target.IsCollatable() {
-				own = target.CollatedAs(from)
+			if elements[i].Type().IsCollatable() && target.IsCollatable() {
+				own = b.castResult(elements[i], target)
 			}
 			x, err := b.mustCoerce(elements[i], own, types.ExplicitCast, at[i])
 			if err != nil {

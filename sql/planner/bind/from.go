@@ -238,7 +238,10 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	if b.stored != nil {
 		return b.resolveStored(n)
 	}
-	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+	name, err := b.inHomeSchema(catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name})
+	if err != nil {
+		return nil, err
+	}
 	if n.Schema == types.CairnSchema && catalog.CairnView(n.Name) != nil {
 		if level := b.c.Seal.Level; level == catalog.BuiltInSeal || level == catalog.PackageSeal {
 			name.Schema = catalog.CairnSchemaName

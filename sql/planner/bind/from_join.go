@@ -212,12 +212,21 @@ func (b *binder) joinUsing(
 		}
 		on = append(on, equal)
 		lc, rc, t := a.list[0], a.list[1], a.t
+		if kind != plan.Full && !e.LooseCoercion && t.IsCollatable() { // The column keeps the collation of its side.
+			if lc, err = b.mustCoerce(l, b.castResult(l, t), types.ImplicitCast, parser.NoPosition); err != nil {
+				return nil, nil, err
+			}
+			if rc, err = b.mustCoerce(r, b.castResult(r, t), types.ImplicitCast, parser.NoPosition); err != nil {
+				return nil, nil, err
+			}
+		}
 		value := lc
 		switch kind {
 		case plan.Inner:
 			// Both sides are equal in an inner join, so take the merged column from the side that needs no cast. For
 			// example, joining integer 1 with numeric 1.0 then returns 1.0, as in PostgreSQL.
-			if lc != l && rc == r && !e.LooseCoercion {
+			fits := func(x plan.Scalar) bool { return x.Type().OID == t.OID && x.Type().Typmod == t.Typmod }
+			if (lc != l || !fits(l)) && rc == r && fits(r) && !e.LooseCoercion {
 				value = rc
 			}
 		case plan.Right:

@@ -615,7 +615,7 @@ func (b *binder) checks(t *catalog.Table, row []plan.TableColumn) ([]plan.Check,
 	}
 	// PostgreSQL evaluates the checks in name order, which determines the one that an error reports.
 	slices.SortStableFunc(out, func(a, b plan.Check) int { return strings.Compare(a.Name, b.Name) })
-	return slices.Concat(b.declaredTypeChecks(t, row), out, b.unresolvedKeyChecks(t, row)), nil
+	return append(b.declaredTypeChecks(t, row), out...), nil
 }
 
 // rowRelation presents a row of a table as a relation.

@@ -110,47 +110,14 @@ func (b *binder) declaredValue(s *scope, e *parser.Call) (plan.Scalar, error) {
 // stores them, except for those that keep their stored value.
 func (b *binder) declaredTypeChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
 	for _, r := range row {
-		c := t.Column(r.Column)
-		if c != nil && c.Dialect != nil && c.Dialect.Type.IsNarrower() && !b.keepsStoredValue(t, r) {
+		c, origin := t.Column(r.Column), &b.Metadata[r.ID-1]
+		isKept := origin.Source != nil && origin.Source.ID == t.ID && origin.Attribute == r.Column
+		if c != nil && c.Dialect != nil && c.Dialect.Type.IsNarrower() && !isKept {
 			checks = append(checks, plan.Check{
 				Name: c.Name,
 				Expr: plan.InternalCall("fits", 's', types.Boolean, []plan.Scalar{b.Variable(r.ID)},
 					c.Dialect.Type.Check(c.Name, c.Type)),
 			})
-		}
-	}
-	return checks
-}
-
-// keepsStoredValue reports whether a column of a new row of t has the value of the same column of an existing row.
-func (b *binder) keepsStoredValue(t *catalog.Table, c plan.TableColumn) bool {
-	origin := &b.Metadata[c.ID-1]
-	return origin.Source != nil && origin.Source.ID == t.ID && origin.Attribute == c.Column
-}
-
-// unresolvedKeyChecks returns the checks for the foreign keys whose referenced table is missing. As in MySQL, a new key
-// must have a NULL. PostgreSQL's dialect does not know these keys, so that a dump can restore the rows of the table.
-func (b *binder) unresolvedKeyChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
-	for _, k := range t.UnresolvedKeys {
-		var key []plan.Scalar
-		changes := false
-		for _, r := range row {
-			if c := t.Column(r.Column); c != nil && slices.Contains(k.Columns, c.Name) {
-				key, changes = append(key, b.Variable(r.ID)), changes || !b.keepsStoredValue(t, r)
-			}
-		}
-		check := func(ctx *types.Context, key []types.Datum) (types.Datum, error) {
-			session, ok := ctx.Session().(mysqltypes.Session)
-			hasNull := slices.ContainsFunc(key, func(d types.Datum) bool { return d.Null })
-			if hasNull || !ok || !session.ChecksForeignKeys() {
-				return types.Bool(true), nil
-			}
-			return types.DNull, pgerror.Newf(pgerror.ForeignKeyViolation,
-				"insert or update on table %q violates its foreign key to the missing table %q", t.Name, k.Table)
-		}
-		if changes {
-			call := plan.InternalCall("refers", 's', types.Boolean, key, check)
-			checks = append(checks, plan.Check{Name: k.Name, Expr: call})
 		}
 	}
 	return checks

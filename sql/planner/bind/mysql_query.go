@@ -233,3 +233,37 @@ func (b *binder) convertAlternatives(what string, sides ...*query) (declared []*
 	}
 	return declared, nil
 }
+
+// homeSchema returns the name of the schema of the stored function whose body is being bound, if that is in MySQL's
+// dialect, and otherwise "". It is the current database of the body, whatever that of the caller is.
+func (b *binder) homeSchema() (string, error) {
+	var f *catalog.Function
+	if b.body != nil {
+		f = b.body.function
+	} else if sub := b.substitution(); sub != nil {
+		if body, ok := sub.Variables.(FunctionVariables); ok {
+			f = body.Function()
+		}
+	}
+	if f == nil || !f.MySQL {
+		return "", nil
+	}
+	schema, err := b.c.Resolver.SchemaByID(b.ctx, f.Schema)
+	if schema == nil {
+		return "", err
+	}
+	return schema.Name, err
+}
+
+// inHomeSchema qualifies the name of a relation with homeSchema, unless it is qualified or that of a temporary table.
+func (b *binder) inHomeSchema(name catalog.Name) (catalog.Name, error) {
+	home, err := b.homeSchema()
+	if name.Schema != "" || home == "" {
+		return name, err
+	}
+	temporary, err := b.c.Resolver.Relation(b.ctx, catalog.Name{Schema: "pg_temp", Object: name.Object})
+	if temporary == nil {
+		name.Schema = home
+	}
+	return name, err
+}

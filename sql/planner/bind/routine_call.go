@@ -45,7 +45,11 @@ func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 	if e.BuiltIn || b.stored != nil || len(e.Names) > 1 && !inUserSchema(e) {
 		return nil, nil
 	}
-	name := catalog.Name{Object: e.Names[len(e.Names)-1]}
+	home, err := b.homeSchema()
+	if err != nil {
+		return nil, err
+	}
+	name := catalog.Name{Schema: home, Object: e.Names[len(e.Names)-1]}
 	if len(e.Names) > 1 {
 		name.Schema = e.Names[len(e.Names)-2]
 		if name.Schema == types.CairnSchema && types.CairnFunctions(name.Object) != nil {

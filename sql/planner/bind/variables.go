@@ -25,6 +25,12 @@ type Variables interface {
 	Conflict() Conflict
 }
 
+// FunctionVariables are the parameters of a function in SQL.
+type FunctionVariables interface {
+	Variables
+	Function() *catalog.Function
+}
+
 // VariableReference identifies a variable or, if Field is set, one of its fields.
 type VariableReference struct {
 	Slot  int

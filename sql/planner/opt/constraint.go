@@ -75,6 +75,9 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 		if v.T.OID == x.Cast.To.OID && x.Cast.To.Typmod == -1 && v.T.CollatesLike(x.Cast.To) {
 			return v
 		}
+		if v.T.OID == types.CidrOID && x.Cast.To.OID == types.InetOID {
+			return v
+		}
 		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
 			return v
 		}
@@ -93,7 +96,7 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if isCollatedLike(x) {
 		return collatedLikePrefix(x, own)
 	}
-	if len(x.Arguments) != 2 || !x.Function.IsOperator() {
+	if len(x.Arguments) != 2 {
 		return nil
 	}
 	name, column, value := x.Function.Comparison(), indexedColumn(x.Arguments[0], own), x.Arguments[1]
@@ -201,7 +204,8 @@ func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar
 	switch {
 	case from.OID == t.OID:
 		return value, true
-	case from.IsProductNumber() && t.IsProductNumber(): // They have the same keys, whereas a cast could fail.
+	case from.IsProductNumber() && t.IsProductNumber(), from.OID == types.InetOID && t.OID == types.CidrOID:
+		// They have the same keys, whereas a cast could fail or change the value.
 		return value, true
 	case plan.IsText(from) && plan.IsText(t):
 		return o.relabel(value, plain), true

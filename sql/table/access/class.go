@@ -207,7 +207,8 @@ func (c *Class) ComparesValues(t *types.T) bool {
 // furtherOperators are those that an index can serve in Cairn, but not in PostgreSQL.
 const furtherOperators = `>^(box,box) <^(box,box) @>(polygon,point) @>(circle,point) @>(_ltree,ltree) <->(box,box)
 	<->(point,box) <->(point,circle) <->(point,polygon) <->(polygon,polygon) <->(polygon,circle) <->(circle,circle)
-	<->(circle,polygon)`
+	<->(circle,polygon) =(citext,citext) ~~(citext,citext) ~~(citext,text) ~~*(citext,citext) ~~*(citext,text)
+	~(citext,citext) ~(citext,text) ~*(citext,citext) ~*(citext,text)`
 
 // searchable has the operators that the codecs know. All classes for a type share a codec, so one of them can also
 // serve the operators of the others.
@@ -238,7 +239,13 @@ func (c *Class) knows(o *types.Overload) bool {
 
 // Supports reports whether the class can search a column of type t for the condition "column operator operand".
 func (c *Class) Supports(t *types.T, operator *types.Overload, operand *types.T) bool {
-	return !c.Method.IsVector() && c.knows(operator) && c.codecFor(t).supports(operator.Name, operand)
+	if c.Method.IsVector() || !c.knows(operator) {
+		return false
+	}
+	if _, ok := c.codecFor(t).(trigramCodec); ok && operator.Args[0].OID == types.CitextOID {
+		return c.codecFor(t).supports("~~*", operand) // All its operators ignore case.
+	}
+	return c.codecFor(t).supports(operator.Name, operand)
 }
 
 // SupportsComparison is Supports for two values of the type t, if ComparesValues is true.

@@ -2,7 +2,6 @@ package access
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -87,9 +86,16 @@ func (trigramCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum)
 var similarityMeasures = map[string]string{"%": "similarity", "%>": "word_similarity", "%>>": "strict_word_similarity"}
 
 func (trigramCodec) supports(operator string, operand *types.T) bool {
-	return operand.Family == types.BytesFamily && operand.Collation.IsDefault() &&
-		!(operand.Collation.IsTurkic() && strings.HasSuffix(operator, "*")) &&
-		(slices.Contains([]string{"=", "~~", "~~*", "~", "~*"}, operator) || similarityMeasures[operator] != "")
+	c := operand.Collation
+	switch operator {
+	case "=", "~~":
+		return !c.IsNondeterministic()
+	case "~":
+		return c.IsDefault()
+	case "~~*", "~*":
+		return c.IsDefault() && !c.IsTurkic()
+	}
+	return similarityMeasures[operator] != ""
 }
 
 func (c trigramCodec) query(ctx *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {

@@ -221,8 +221,6 @@ type Session interface {
 	AutoIncrement(sequence types.OID, given types.Datum, call types.Call) (int64, error)
 	// GroupConcatLimit returns group_concat_max_len, in bytes.
 	GroupConcatLimit() int
-	// ChecksForeignKeys reports whether the session is in this dialect and has foreign_key_checks = 1.
-	ChecksForeignKeys() bool
 }
 
 // SessionOf returns the session of a context, or 55000 if there is none.

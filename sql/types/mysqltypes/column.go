@@ -340,6 +340,9 @@ func (s *storing) integer(c *call) types.Datum {
 		(n < 0 || uint64(n) <= high) {
 		return types.Int(n)
 	}
+	if c.class(0) == Double {
+		c.values = []types.Datum{types.Float(math.RoundToEven(c.values[0].Float()))}
+	}
 	d := types.RoundNumeric(s.number(c), 0)
 	if least, most := types.NumericFromInt(low), unsigned(high).Decimal(); d.Cmp(least) < 0 {
 		s.outOfRange(c)

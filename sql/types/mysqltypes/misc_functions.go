@@ -132,6 +132,11 @@ func (c *call) digest(newHash func() hash.Hash) types.Datum {
 	return types.String(hex.EncodeToString(h.Sum(nil)))
 }
 
+// IsCurrentDatabase reports whether a name is that of DATABASE() or its synonym.
+func IsCurrentDatabase(function string) bool {
+	return function == Prefix+"database" || function == Prefix+"schema"
+}
+
 // currentDatabase returns the first schema of the search path, because a MySQL database is a schema.
 func currentDatabase(c *call, _ Session) types.Datum {
 	schemas, err := c.ctx.Session().SearchPath(c.ctx.Ctx, false)

@@ -148,3 +148,27 @@ func TestCollationsInDefinitions(t *testing.T) {
 		}
 	})
 }
+
+// TestDerivedCollations combines each pair of string columns, and shows the collation of the result by a comparison.
+func TestDerivedCollations(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.execute(`CREATE TABLE kinds (d text, v varchar(3), c text COLLATE "C", vc varchar COLLATE "C", n name);
+			INSERT INTO kinds VALUES ('a', 'a', 'a', 'a', 'a')`)
+		sources := []string{
+			"(SELECT X AS k FROM kinds UNION ALL SELECT Y FROM kinds) s", "kinds, LATERAL (VALUES (X), (Y)) s (k)",
+		}
+		for _, kind := range []string{"INNER", "LEFT", "RIGHT", "FULL"} {
+			sources = append(sources, "(SELECT X AS k FROM kinds) a "+kind+" JOIN (SELECT Y AS k FROM kinds) b USING (k)")
+		}
+		for _, value := range split("X || Y¦coalesce(X, Y)¦greatest(X, Y)¦nullif(X, Y || 'b')¦(ARRAY[X, Y])[1]¦" +
+			"CASE WHEN d = 'a' THEN X ELSE Y END¦(ARRAY[X, Y]::text[])[1]¦(ARRAY[X, Y]::name[])[1]¦" +
+			"(ARRAY[X, Y]::varchar(2)[])[1]¦(ARRAY[[X], [Y]]::text[])[1][1]¦(ARRAY[X] || ARRAY[Y])[1]") {
+			sources = append(sources, "(SELECT "+value+" AS k FROM kinds) s")
+		}
+		kinds := strings.Fields("d v c vc n")
+		for _, choice := range combinations("", 1000, [][]string{sources, kinds, kinds}) {
+			source := operands.ReplaceAllStringFunc(choice[0], strings.NewReplacer("X", choice[1], "Y", choice[2]).Replace)
+			c.compare("SELECT k < 'B' FROM "+source, 1)
+		}
+	})
+}

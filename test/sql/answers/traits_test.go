@@ -46,7 +46,7 @@ func permittedErrors(o *types.Overload) []string {
 	case o.Has(types.ChecksFirstArgument):
 		return append(overflows, "22023", "0A000")
 	case o.Has(types.ChecksSecondArgument):
-		return []string{"22025"}
+		return append(overflows, "22012", "22025")
 	case o.Meaning == types.Divide || o.Meaning == types.Modulo:
 		return append(overflows, "22012")
 	}

@@ -46,6 +46,24 @@ func TestAttributesInFunctions(t *testing.T) {
 		"SELECT * FROM t RIGHT JOIN (SELECT c, id FROM t) u USING (id, c)"))
 }
 
+// TestFunctionsKeepTheirDatabase calls stored functions from another database, which has objects of the same names.
+func TestFunctionsKeepTheirDatabase(t *testing.T) {
+	var statements []string
+	for i, database := range []string{"home", "away"} {
+		statements = append(statements, "CREATE DATABASE "+database, "USE "+database,
+			fmt.Sprintf("CREATE TABLE t AS SELECT %d AS n", i),
+			"CREATE FUNCTION of_table() RETURNS INT RETURN (SELECT n FROM t)",
+			"CREATE FUNCTION of_cte() RETURNS INT RETURN (WITH t AS (SELECT 7 AS n) SELECT n FROM t)",
+			"CREATE FUNCTION of_function() RETURNS INT RETURN of_table() + 2.5e0",
+			"CREATE FUNCTION of_name() RETURNS TEXT RETURN DATABASE()")
+	}
+	for _, function := range []string{"of_table()", "of_cte()", "of_function()", "of_name()"} {
+		statements = append(statements, "SELECT home."+function+" AS r", "SELECT "+function+" AS r",
+			"SELECT MAX(home."+function+") OVER () AS r FROM t", "SET @r = home."+function, "SELECT CONCAT(@r) AS r")
+	}
+	compareGenerated(t, append(statements, "DROP DATABASE home", "DROP DATABASE away"))
+}
+
 // TestEveryWriteAdjusts writes a value that its type changes in each way that does not pass MySQL's INSERT.
 func TestEveryWriteAdjusts(t *testing.T) {
 	c := cluster.StartSingle(t, t.TempDir()).Connect(t)

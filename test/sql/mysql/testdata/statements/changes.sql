@@ -64,6 +64,8 @@ DROP TABLE parent
 SET foreign_key_checks = 1
 «INSERT ¦ INSERT IGNORE ¦ REPLACE» INTO child VALUES (9, 99, NULL, NULL)
 INSERT INTO child VALUES (9, NULL, NULL, NULL)
+INSERT INTO child (id, p) SELECT 10, p FROM child WHERE id = 7
+INSERT INTO child (id) VALUES (7) ON DUPLICATE KEY UPDATE «id = 7 ¦ p = 79»
 UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 7
 SELECT * FROM child
 SET foreign_key_checks = 0
