@@ -124,7 +124,6 @@ func subscriptOf(e *plan.Subscript) ([]plan.Scalar, types.EvalFunc) {
 		}
 	}
 	return arguments, func(_ *types.Context, args []types.Datum) (types.Datum, error) {
-		array := args[0].Array()
 		var space [2 * types.MaxDimensions]int64
 		bounds := space[:len(has)]
 		next := 1
@@ -135,32 +134,33 @@ func subscriptOf(e *plan.Subscript) ([]plan.Scalar, types.EvalFunc) {
 			}
 		}
 		if e.Slice {
-			return sliceOf(array, bounds, has), nil
+			return sliceOf(args[0].Array(), bounds, has), nil
 		}
-		return elementOf(array, bounds, has), nil
+		return elementOf(args[0], bounds, has), nil
 	}
 }
 
 // elementOf returns an array element, or NULL if the subscripts are out of range. bounds has a lower and an upper slot
 // for each dimension, and has says which slots are set. For an element, only one slot of each pair is set, and it holds
 // the subscript.
-func elementOf(a *types.Array, bounds []int64, has []bool) types.Datum {
-	if len(a.Dims) != len(has)/2 {
+func elementOf(array types.Datum, bounds []int64, has []bool) types.Datum {
+	dims, lowest := array.ArrayShape()
+	if len(dims) != len(has)/2 {
 		return types.DNull
 	}
 	at := int64(0)
-	for d := range a.Dims {
+	for d := range dims {
 		index := bounds[2*d+1]
 		if !has[2*d+1] {
 			index = bounds[2*d]
 		}
-		index -= int64(a.Bounds[d])
-		if index < 0 || index >= int64(a.Dims[d]) {
+		index -= int64(lowest[d])
+		if index < 0 || index >= int64(dims[d]) {
 			return types.DNull
 		}
-		at = at*int64(a.Dims[d]) + index
+		at = at*int64(dims[d]) + index
 	}
-	return a.Elems[at]
+	return array.ArrayElement(int(at))
 }
 
 // sliceOf returns a slice of an array, which is empty if the bounds lie outside the array.

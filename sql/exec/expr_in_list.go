@@ -278,7 +278,7 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			e.out.SetNull(i)
 			continue
 		}
-		elements := arrays.Refs[i].(*types.Array).Elems
+		elements := arrays.Datum(i).Array().Elems
 		d, err := compareWithEach(e.rt.env.Types, e.operator, e.all, args[:], v.Datum(i), elements)
 		if err != nil {
 			return nil, err
@@ -288,10 +288,28 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
+// findIdentical computes left = ANY (elements) for integers, or for strings that are equal only if their bytes are.
+func findIdentical(integers bool, left types.Datum, elements []types.Datum) types.Datum {
+	null := false
+	for i := range elements {
+		switch e := &elements[i]; {
+		case e.Null:
+			null = true
+		case integers && e.I == left.I, !integers && e.S == left.S:
+			return types.Bool(true)
+		}
+	}
+	return types.Datum{Null: null}
+}
+
 // compareWithEach computes left operator ANY (elements), or ALL if all is set. args is scratch space for two values.
 func compareWithEach(
 	ctx *types.Context, operator *types.Bound, all bool, args []types.Datum, left types.Datum, elements []types.Datum,
 ) (types.Datum, error) {
+	t := operator.Args[0]
+	if !all && !left.Null && hashable(operator, t) && !hashedOnly(t) {
+		return findIdentical(kindOf(t) == intKind, left, elements), nil
+	}
 	null := false
 	for _, elem := range elements {
 		args[0], args[1] = left, elem

@@ -65,7 +65,28 @@ func (d Datum) Decimal() *apd.Decimal { return d.Ref.(*apd.Decimal) }
 func (d Datum) Interval() IntervalValue { return *d.Ref.(*IntervalValue) }
 
 // Array returns the value of an array datum that is not NULL.
-func (d Datum) Array() *Array { return d.Ref.(*Array) }
+func (d Datum) Array() *Array {
+	if a, ok := d.Ref.(*Array); ok {
+		return a
+	}
+	return d.Ref.(LazyArray).Decode()
+}
+
+// ArrayShape returns the Dims and Bounds of d.Array(), without decoding a stored array.
+func (d Datum) ArrayShape() (dims, bounds []int32) {
+	if a, ok := d.Ref.(*Array); ok {
+		return a.Dims, a.Bounds
+	}
+	return d.Ref.(LazyArray).Shape()
+}
+
+// ArrayElement returns d.Array().Elems[i], without decoding all of a stored array.
+func (d Datum) ArrayElement(i int) Datum {
+	if a, ok := d.Ref.(*Array); ok {
+		return a.Elems[i]
+	}
+	return d.Ref.(LazyArray).Element(i)
+}
 
 // Tuple returns the value of a row datum that is not NULL.
 func (d Datum) Tuple() *Tuple { return d.Ref.(*Tuple) }
@@ -90,6 +111,16 @@ type Array struct {
 	growth *arrayGrowth
 	// elementBytes is the size of the elements, if growth.covers the array.
 	elementBytes int64
+}
+
+// A LazyArray stands for an Array in Datum.Ref, and decodes its elements when they are first needed. Only the methods
+// of Datum may tell the two apart. It is safe for concurrent use.
+type LazyArray interface {
+	Decode() *Array
+	Shape() (dims, bounds []int32)
+	Element(i int) Datum
+	// Size returns the memory that it takes once it is decoded.
+	Size() int64
 }
 
 // NewArray returns a one-dimensional array, or the empty array if there are no elements. It takes ownership of the

@@ -85,6 +85,11 @@ func refSize(ref any, depth int) int64 {
 			bytes += refSize(r, depth)
 		}
 		return bytes
+	case LazyArray:
+		if depth == 0 {
+			return header + v.Size()
+		}
+		return max(header+v.Size(), refSize(v.Decode(), depth))
 	}
 	return header
 }

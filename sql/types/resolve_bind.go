@@ -209,10 +209,12 @@ func spreadArray(o *Overload, args []*T, ret *T) EvalFunc {
 			}
 			return DNull, nil
 		}
-		array, ok := values[fixed].Ref.(*Array)
-		if !ok {
+		switch values[fixed].Ref.(type) {
+		case *Array, LazyArray:
+		default:
 			return DNull, mismatch("VARIADIC argument must be an array")
 		}
+		array := values[fixed].Array()
 		ts := append([]*T{}, args[:fixed]...)
 		for range array.Elems {
 			ts = append(ts, array.Elem)

@@ -23,7 +23,7 @@ const (
 	BytesFamily
 	DecimalFamily    // Datum.Ref is an *apd.Decimal, immutable
 	IntervalFamily   // Datum.Ref is an *IntervalValue, immutable
-	ArrayFamily      // Datum.Ref is an *Array, immutable
+	ArrayFamily      // Datum.Array returns an *Array, immutable
 	TupleFamily      // Datum.Ref is a *Tuple, immutable
 	RangeFamily      // Datum.Ref is a *Range, immutable
 	MultirangeFamily // Datum.Ref is a *Multirange, immutable

@@ -13,7 +13,8 @@ import (
 // FuzzValue checks that a stored value or key column is either refused, or can be printed and encoded again.
 func FuzzValue(f *testing.F) {
 	ts := []*types.T{types.ArrayTypeOf(types.Text)}
-	for _, name := range strings.Fields("int8 float8 numeric interval bytea tid int4range nummultirange") {
+	const names = "int8 float8 numeric interval bytea tid int4range nummultirange int8[] float8[]"
+	for name := range strings.FieldsSeq(names) {
 		typ, _ := types.ParseTypeName(name)
 		ts = append(ts, typ)
 	}
@@ -36,6 +37,9 @@ func FuzzValue(f *testing.F) {
 		d, err := DecodeValue(b, typ)
 		if err != nil {
 			return
+		}
+		if typ.Family == types.ArrayFamily && len(d.Array().Elems) > 0 {
+			d.ArrayElement(len(d.Array().Elems) - 1)
 		}
 		again, err := DecodeValue(AppendValue(nil, typ, d), typ)
 		if err != nil || typ.Text(nil, again) != typ.Text(nil, d) {

@@ -274,53 +274,6 @@ func decodeDecimal(d *apd.Decimal, b []byte) error {
 	return nil
 }
 
-func decodeArray(b []byte, t *types.T) (types.Datum, error) {
-	bad := func() (types.Datum, error) { return types.Datum{}, damaged("malformed array") }
-	dims, n := binary.Uvarint(b)
-	if n <= 0 || dims > uint64(len(b)) {
-		return bad()
-	}
-	b = b[n:]
-	a := &types.Array{Elem: t.Elem}
-	for range dims {
-		length, n := binary.Varint(b)
-		if n <= 0 {
-			return bad()
-		}
-		bound, m := binary.Varint(b[n:])
-		if m <= 0 {
-			return bad()
-		}
-		b = b[n+m:]
-		a.Dims, a.Bounds = append(a.Dims, int32(length)), append(a.Bounds, int32(bound))
-	}
-	count, n := binary.Uvarint(b)
-	if n <= 0 || count > uint64(len(b)) || !FillsDimensions(count, a.Dims) {
-		return bad()
-	}
-	b = b[n:]
-	a.Elems = make([]types.Datum, 0, count)
-	for range count {
-		if len(b) > 0 && b[0] == 0 {
-			a.Elems, b = append(a.Elems, types.DNull), b[1:]
-			continue
-		}
-		_, kind, raw, rest, err := nextColumn(b)
-		if err != nil {
-			return types.Datum{}, err
-		}
-		if kind == wireElsewhere {
-			return bad()
-		}
-		e, err := DecodeValue(raw, t.Elem)
-		if err != nil {
-			return types.Datum{}, err
-		}
-		a.Elems, b = append(a.Elems, e), rest
-	}
-	return types.ArrayOf(a), nil
-}
-
 // decodeTuple decodes a value of a composite type. A schema change that adds or drops a field of the type rewrites
 // the tables that store its values.
 func decodeTuple(b []byte, t *types.T) (types.Datum, error) {

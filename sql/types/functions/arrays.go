@@ -21,39 +21,44 @@ func errArraySize() error {
 
 func defineArrays(d definitions) {
 	d.scalar("array_ndims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		if len(a[0].Array().Dims) == 0 {
+		dims, _ := a[0].ArrayShape()
+		if len(dims) == 0 {
 			return types.DNull, nil
 		}
-		return types.Int(int64(len(a[0].Array().Dims))), nil
+		return types.Int(int64(len(dims))), nil
 	})
 	d.scalar("array_dims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		array := a[0].Array()
-		if len(array.Dims) == 0 {
+		dims, bounds := a[0].ArrayShape()
+		if len(dims) == 0 {
 			return types.DNull, nil
 		}
 		var b []byte
-		for i, length := range array.Dims {
-			b = strconv.AppendInt(append(b, '['), int64(array.Bounds[i]), 10)
-			b = append(strconv.AppendInt(append(b, ':'), int64(array.Bounds[i]+length-1), 10), ']')
+		for i, length := range dims {
+			b = strconv.AppendInt(append(b, '['), int64(bounds[i]), 10)
+			b = append(strconv.AppendInt(append(b, ':'), int64(bounds[i]+length-1), 10), ']')
 		}
 		return types.String(string(b)), nil
 	})
-	dimension := func(f func(*types.Array, int) int64) types.EvalFunc {
+	dimension := func(f func(length, bound int32) int32) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			array, n := a[0].Array(), a[1].I
-			if n < 1 || n > int64(len(array.Dims)) {
+			dims, bounds := a[0].ArrayShape()
+			n := a[1].I
+			if n < 1 || n > int64(len(dims)) {
 				return types.DNull, nil
 			}
-			return types.Int(f(array, int(n-1))), nil
+			return types.Int(int64(f(dims[n-1], bounds[n-1]))), nil
 		}
 	}
-	d.scalar("array_length(anyarray,int4)", dimension(func(a *types.Array, i int) int64 { return int64(a.Dims[i]) }))
-	d.scalar("array_lower(anyarray,int4)", dimension(func(a *types.Array, i int) int64 { return int64(a.Bounds[i]) }))
-	d.scalar("array_upper(anyarray,int4)", dimension(func(a *types.Array, i int) int64 {
-		return int64(a.Bounds[i] + a.Dims[i] - 1)
-	}))
+	d.scalar("array_length(anyarray,int4)", dimension(func(length, _ int32) int32 { return length }))
+	d.scalar("array_lower(anyarray,int4)", dimension(func(_, bound int32) int32 { return bound }))
+	d.scalar("array_upper(anyarray,int4)", dimension(func(length, bound int32) int32 { return bound + length - 1 }))
 	d.scalar("cardinality(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.Int(int64(len(a[0].Array().Elems))), nil
+		dims, _ := a[0].ArrayShape()
+		count := int64(min(len(dims), 1))
+		for _, length := range dims {
+			count *= int64(length)
+		}
+		return types.Int(count), nil
 	})
 	defineArrayEdits(d)
 	defineArraySearch(d)
