@@ -102,7 +102,26 @@ func (r *Rules) Compare(statement Interrupter, a, b string) int {
 	if max(len(a), len(b)) > shortBytes {
 		return r.compareLong(statement, w, a, b)
 	}
+	if order := r.comparePrimaries(w, a, b); order != 0 {
+		return order
+	}
 	return bytes.Compare(w.operands[0].keyOf(r, w, a), w.operands[1].keyOf(r, w, b))
+}
+
+// comparePrimaries compares the primary weights of two strings, and weighs them only up to their first difference. It
+// returns 0 if they are equal, or if the rules change the library's order of those weights.
+func (r *Rules) comparePrimaries(w *worker, a, b string) int {
+	if r.numeric || r.script[0] != r.script[1] {
+		return 0
+	}
+	if w.primaryCollator == nil {
+		tag, _ := r.options.Language.SetTypeForKey("ks", "level1") // The key and its value are valid.
+		w.primaryCollator = collate.New(tag, collate.IgnoreCase)
+	}
+	w.text = r.appendSubstituted(w.text[:0], a)
+	n := len(w.text)
+	w.text = r.appendSubstituted(w.text, b)
+	return w.primaryCollator.Compare(w.text[:n], w.text[n:])
 }
 
 // An operand remembers the last string on one side of a comparison with its key, because it is often repeated: it may

@@ -65,6 +65,34 @@ func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
 	})
 }
 
+func TestPrimariesHaveTheOrderOfTheKeys(t *testing.T) {
+	seed := tier.Seed(t)
+	groups := strings.Split("aAcChdzsl· -’'åäß\u0301\u0316\u030a иИйе\u0306ёa اوم\u0653\u064e"+
+		"¦किंता़क्ष ¦เกแ้ําา¦\u0dd9\u0dcf\u0dca\u0fb2\u0f71\u0f80\u0f73¦カかーゝ\u3099ｱ中日😀¦가각\u1100\u1161\u11a8", "¦")
+	check := func(t *testing.T, r *Rules) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		for i := range 6000 {
+			letters := []rune(groups[i%len(groups)])
+			text := func() (s string) {
+				for range random.IntN(4) {
+					s += string(letters[random.IntN(len(letters))])
+				}
+				return s
+			}
+			shared := text()
+			a, b := shared+text(), shared+text()
+			if got := r.Compare(running{}, a, b); got != cmp.Compare(r.Key(a), r.Key(b)) {
+				t.Fatalf("%v: %+q and %+q have the order %d, unlike their keys", r.options, a, b, got)
+			}
+		}
+	}
+	eachRules(t, check)
+	for name := range strings.FieldsSeq("de-u-co-phonebk es-u-co-trad fr-u-kb-true en-u-kc-true-ks-level1 " +
+		"ja-u-ks-level2 en-u-ks-identic en-US-u-va-posix zh-u-co-stroke") {
+		check(t, New(Options{Language: language.MustParse(name), Punctuation: Shifted}))
+	}
+}
+
 // running is a statement that is never canceled.
 type running struct{}
 

@@ -29,12 +29,14 @@ type element struct {
 
 // worker has the buffers of one goroutine.
 type worker struct {
-	collator      *collate.Collator
-	buffer        collate.Buffer
-	levels, spare levels
-	key           []byte
-	operands      [2]operand
-	ends          map[string]bool // the results of endsWeights
+	collator *collate.Collator
+	// primaryCollator ignores the other levels. It is made at its first use.
+	primaryCollator *collate.Collator
+	buffer          collate.Buffer
+	levels, spare   levels
+	text, key       []byte
+	operands        [2]operand
+	ends            map[string]bool // the results of endsWeights
 }
 
 func newWorker(tag language.Tag) *worker {
@@ -52,7 +54,7 @@ func (r *Rules) worker() *worker {
 
 func (r *Rules) release(w *worker) {
 	const largestKept = 1 << 16
-	if max(cap(w.key), cap(w.levels[1]), cap(w.spare[1])) <= largestKept {
+	if max(cap(w.text), cap(w.key), cap(w.levels[1]), cap(w.spare[1])) <= largestKept {
 		r.workers.Put(w)
 	}
 }
@@ -65,10 +67,10 @@ func (w *worker) reset() {
 
 // read sets w.levels to the library's weights for s. In the library's keys, two zero bytes separate the levels. A
 // primary weight has three bytes if its first bit is set and otherwise two, a secondary one two, and a tertiary one.
-func (w *worker) read(s string) {
+func (w *worker) read(s []byte) {
 	w.reset()
 	w.buffer.Reset()
-	key, level := w.collator.KeyFromString(&w.buffer, s), 0
+	key, level := w.collator.Key(&w.buffer, s), 0
 	for len(key) > 0 {
 		weight, size := uint32(key[0]), 1
 		if level < 2 {
@@ -88,7 +90,7 @@ func (w *worker) read(s string) {
 
 // firstPrimary returns the library's first primary weight for a character, or 0.
 func (w *worker) firstPrimary(c rune) uint32 {
-	w.read(string(c))
+	w.read([]byte(string(c)))
 	if len(w.levels[0]) == 0 {
 		return 0
 	}
@@ -123,18 +125,8 @@ func (r *Rules) weigh(w *worker, s string) {
 	if r.numeric {
 		s = withoutZeros(s)
 	}
-	if r.options.Punctuation != Significant {
-		s = strings.Map(func(c rune) rune {
-			if r.skips(c) {
-				return 1 // It has no weights, and keeps its neighbors from forming a contraction.
-			}
-			return c
-		}, s)
-	}
-	if r.options.Deterministic {
-		s = strings.Map(straightQuote, s)
-	}
-	w.read(s)
+	w.text = r.appendSubstituted(w.text[:0], s)
+	w.read(w.text)
 	for i, weight := range w.levels[0] {
 		switch {
 		case weight < r.latin || weight >= r.script[1]:
@@ -147,6 +139,30 @@ func (r *Rules) weigh(w *worker, s string) {
 	for i, weight := range w.levels[2] {
 		w.levels[2][i] = r.tertiary(weight)
 	}
+}
+
+// appendSubstituted appends s with the characters that the library must weigh in place of its own.
+func (r *Rules) appendSubstituted(b []byte, s string) []byte {
+	var symbols *runeSet // has every character that is skipped
+	if r.options.Punctuation != Significant {
+		symbols = &variables().symbols
+	} else if !r.options.Deterministic {
+		return append(b, s...)
+	}
+	start := 0 // of the characters that have not been appended yet
+	for i, c := range s {
+		if (symbols == nil || !symbols.has(c)) && (c < '‘' || c > '‟') && c != utf8.RuneError {
+			continue
+		}
+		if r.skips(c) {
+			c = 1 // It has no weights, and keeps its neighbors from forming a contraction.
+		} else if r.options.Deterministic {
+			c = straightQuote(c)
+		}
+		_, size := utf8.DecodeRuneInString(s[i:])
+		b, start = utf8.AppendRune(append(b, s[start:i]...), c), i+size
+	}
+	return append(b, s[start:]...)
 }
 
 // straightQuote makes typographic quotation marks and apostrophes sort with the plain ones, as they do since CLDR 42.
@@ -186,8 +202,10 @@ func (r *Rules) skips(c rune) bool {
 // runeSet is a set of characters of the first two planes.
 type runeSet [0x20000 / 64]uint64
 
-func (s *runeSet) add(c rune)      { s[c/64] |= 1 << (c % 64) }
-func (s *runeSet) has(c rune) bool { return int(c/64) < len(s) && s[c/64]&(1<<(c%64)) != 0 }
+func (s *runeSet) add(c rune) { s[c/64] |= 1 << (c % 64) }
+func (s *runeSet) has(c rune) bool {
+	return uint(c)/64 < uint(len(s)) && s[uint(c)/64]&(1<<(uint(c)%64)) != 0
+}
 
 // variableSets are the characters that sort before the symbols, and those that sort before the currency signs.
 type variableSets struct{ punctuation, symbols runeSet }
@@ -197,7 +215,7 @@ var variables = sync.OnceValue(func() *variableSets {
 	w, sets := newWorker(language.Und), &variableSets{}
 	firstSymbol, firstExtender := w.firstPrimary('`'), w.firstPrimary('ː')
 	for c := range rune(len(runeSet{}) * 64) {
-		w.read(string(c))
+		w.read([]byte(string(c)))
 		isAccent := len(w.levels[0]) == 0 && len(w.levels[1]) > 0
 		greatest := slices.Max(append(w.levels[0], 0))
 		if greatest < firstSymbol && !isAccent {
