@@ -32,7 +32,7 @@ func (v *JSONValue) Field(key string) *JSONValue {
 	}
 	if v.unparsed > 0 && !v.searched { // Most objects are searched only once.
 		v.searched = true
-		if text, _ := jsonField(v.Raw, key, true); text != "" {
+		if text := jsonbField(v.Raw, key); text != "" {
 			return new(lazyJSON(text, v.unparsed-1))
 		}
 		return nil
@@ -119,8 +119,7 @@ func defineJSONBTests() {
 // jsonbHasKey reports whether key is a field of the object, a string in the array, or the string itself.
 func jsonbHasKey(ctx *Context, text, key string) bool {
 	if text[0] == '{' {
-		value, _ := jsonField(text, key, true) // The error can be ignored, because stored jsonb has only valid escapes.
-		return value != ""
+		return jsonbField(text, key) != ""
 	}
 	quoted := string(AppendJSONString(nil, key))
 	return text == quoted || text[0] == '[' && jsonbHasElement(ctx, text, quoted)
@@ -131,7 +130,7 @@ func (v *JSONValue) isScalar() bool { return v.Kind < JSONArray }
 func defineJSONBChanges() {
 	change := func(f func(v *JSONValue, arg Datum) (*JSONValue, error)) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
-			v, err := f(new(lazyJSON(a[0].S, lazyLevels)).parsed(), a[1])
+			v, err := f(OpenJSONB(a[0].S), a[1])
 			if err != nil {
 				return DNull, err
 			}
@@ -140,7 +139,7 @@ func defineJSONBChanges() {
 		}
 	}
 	define("jsonb_concat", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
-		return concatenateJSON(v, new(lazyJSON(arg.S, lazyLevels)).parsed()), nil
+		return concatenateJSON(v, OpenJSONB(arg.S)), nil
 	}))
 	define("jsonb_delete", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
 		return v.withoutKeys([]Datum{arg})
@@ -188,6 +187,7 @@ func (v *JSONValue) emptyCopy() *JSONValue {
 	}
 }
 
+// withoutKeys removes fields or strings from v, and returns v.
 func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
 	if v.isScalar() {
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete from scalar")
@@ -198,20 +198,12 @@ func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
 			unwanted[k.S] = true
 		}
 	}
-	r := v.emptyCopy()
-	for _, f := range v.Fields {
-		if !unwanted[f.Key] {
-			r.Fields = append(r.Fields, f)
-		}
-	}
-	for _, item := range v.Items {
-		if item.Kind != JSONString || !unwanted[item.String] {
-			r.Items = append(r.Items, item)
-		}
-	}
-	return r, nil
+	v.Fields = slices.DeleteFunc(v.Fields, func(f JSONMember) bool { return unwanted[f.Key] })
+	v.Items = slices.DeleteFunc(v.Items, func(e JSONValue) bool { return e.Kind == JSONString && unwanted[e.String] })
+	return v, nil
 }
 
+// withoutItem removes an element from v, and returns v.
 func (v *JSONValue) withoutItem(i int64) (*JSONValue, error) {
 	switch {
 	case v.isScalar():
@@ -222,13 +214,10 @@ func (v *JSONValue) withoutItem(i int64) (*JSONValue, error) {
 	if i < 0 {
 		i += int64(len(v.Items))
 	}
-	r := v.emptyCopy()
-	for n, item := range v.Items {
-		if int64(n) != i {
-			r.Items = append(r.Items, item)
-		}
+	if i >= 0 && i < int64(len(v.Items)) {
+		v.Items = slices.Delete(v.Items, int(i), int(i)+1)
 	}
-	return r, nil
+	return v, nil
 }
 
 func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) {

@@ -474,12 +474,15 @@ func (p *jsonParser) appendUnicode(b []byte, r, high rune, end int) ([]byte, run
 // AppendJSONString appends s as a JSON string literal.
 func AppendJSONString(b []byte, s string) []byte {
 	b = append(b, '"')
-	for i := range len(s) {
-		switch c := s[i]; {
-		case c == '"' || c == '\\':
-			b = append(b, '\\', c)
+	start := 0 // of the characters that have not been appended yet
+	for i, c := range []byte(s) {
+		if c >= ' ' && c != '"' && c != '\\' {
+			continue
+		}
+		b, start = append(b, s[start:i]...), i+1
+		switch {
 		case c >= ' ':
-			b = append(b, c)
+			b = append(b, '\\', c)
 		case c == '\b':
 			b = append(b, `\b`...)
 		case c == '\f':
@@ -494,7 +497,7 @@ func AppendJSONString(b []byte, s string) []byte {
 			b = fmt.Appendf(b, `\u%04x`, c)
 		}
 	}
-	return append(b, '"')
+	return append(append(b, s[start:]...), '"')
 }
 
 // AppendJSONB appends the value in jsonb's normal form: separators are ": " and ", ", keys are ordered by length and

@@ -19,11 +19,7 @@ func skipJSON(s string) string {
 		}
 		switch s[i] {
 		case '"':
-			for i++; i < len(s) && s[i] != '"'; i++ {
-				if s[i] == '\\' {
-					i++
-				}
-			}
+			i = closingQuote(s, i+1)
 		case '{', '[':
 			depth++
 		case '}', ']':
@@ -39,6 +35,28 @@ func skipJSON(s string) string {
 	return ""
 }
 
+// closingQuote returns the offset of the quote that ends the string whose contents begin at i, or len(s).
+func closingQuote(s string, i int) int {
+	for ; i < len(s) && s[i] != '"'; i++ {
+		if s[i] == '\\' {
+			i++
+		}
+	}
+	return min(i, len(s))
+}
+
+// endsInString reports whether a part of a JSON text that begins outside of strings ends within one.
+func endsInString(s string) bool {
+	quotes := strings.Count(s, `"`)
+	for i := strings.IndexByte(s, '\\'); i >= 0 && i+1 < len(s); i = strings.IndexByte(s, '\\') {
+		if s[i+1] == '"' {
+			quotes--
+		}
+		s = s[i+2:]
+	}
+	return quotes%2 == 1
+}
+
 // nextJSON returns the value after a bracket, comma or colon, and the remaining text. It returns "" at the end of the
 // array or object.
 func nextJSON(s string) (value, rest string) {
@@ -50,9 +68,11 @@ func nextJSON(s string) (value, rest string) {
 }
 
 // jsonField returns the text of the value that the JSON object s has for key, or "" if there is none. If the key occurs
-// more than once, the last value wins. The caller sets unique for jsonb, which has no duplicate keys, so that the
-// search can stop at the first match.
-func jsonField(s, key string, unique bool) (found string, err error) {
+// more than once, the last value wins. The caller sets binary for jsonb.
+func jsonField(s, key string, binary bool) (found string, err error) {
+	if binary {
+		return jsonbField(s, key), nil
+	}
 	if !strings.HasPrefix(s, "{") {
 		return "", nil
 	}
@@ -67,11 +87,82 @@ func jsonField(s, key string, unique bool) (found string, err error) {
 		}
 		if text != key {
 			s = skipJSON(s[1:])
-		} else if found, s = nextJSON(s); unique {
-			break
+		} else {
+			found, s = nextJSON(s)
 		}
 	}
 	return found, nil
+}
+
+// jsonbField is jsonField for jsonb, in which a key has only one spelling and occurs only once.
+func jsonbField(s, key string) string {
+	if !strings.HasPrefix(s, "{") {
+		return ""
+	}
+	for _, c := range []byte(key) {
+		if c < ' ' || c == '"' || c == '\\' {
+			quoted := AppendJSONString(nil, key)
+			key = string(quoted[1 : len(quoted)-1])
+			break
+		}
+	}
+	at := indexOfMember(s, key)
+	if at < 0 {
+		return ""
+	}
+	value, _ := nextJSON(s[at+len(key)+len(`""`):])
+	return value
+}
+
+// indexOfMember returns the offset of the member of a jsonb object whose key is spelled as given, or -1.
+func indexOfMember(s, key string) int {
+	// Before the first inner object, all keys are the object's own, and a search is faster than visiting each of them.
+	flat := s
+	if brace := strings.IndexByte(s[1:], '{'); brace >= 0 {
+		flat = s[:1+brace]
+	}
+	at := indexOfKey(flat, key)
+	switch {
+	case at >= 0 && !endsInString(s[:at]):
+		return at
+	case at < 0 && len(flat) == len(s):
+		return -1
+	case at < 0 && !endsInString(flat):
+		at = len(flat)
+	default:
+		at = 1
+	}
+	for depth := 0; at < len(s); at++ {
+		switch s[at] {
+		case '{':
+			depth++
+		case '}':
+			depth--
+		case '"':
+			end := closingQuote(s, at+1)
+			if depth == 0 && s[at+1:end] == key && strings.HasPrefix(s[end:], `":`) {
+				return at
+			}
+			at = end
+		}
+	}
+	return -1
+}
+
+// indexOfKey returns the first offset at which s has the text "key": with its quotes and colon, or -1.
+func indexOfKey(s, key string) int {
+	quoted := len(key) + len(`""`)
+	for colon := quoted; colon < len(s); colon++ {
+		n := strings.IndexByte(s[colon:], ':')
+		if n < 0 {
+			break
+		}
+		colon += n
+		if s[colon-1] == '"' && s[colon-quoted] == '"' && s[colon-quoted+1:colon-1] == key {
+			return colon - quoted
+		}
+	}
+	return -1
 }
 
 // JSONArrayLength returns the number of elements in the valid text of an array.
@@ -124,7 +215,7 @@ func jsonElement(s string, i int64) string {
 }
 
 // jsonAt returns the text at a path of keys and indexes, or "" if there is none.
-func jsonAt(ctx *Context, s string, path []Datum, unique bool) (_ string, err error) {
+func jsonAt(ctx *Context, s string, path []Datum, binary bool) (_ string, err error) {
 	for _, step := range path {
 		if err := ctx.Interrupted(); err != nil {
 			return "", err
@@ -133,7 +224,7 @@ func jsonAt(ctx *Context, s string, path []Datum, unique bool) (_ string, err er
 			return "", err
 		}
 		if s[0] != '[' {
-			s, err = jsonField(s, step.S, unique)
+			s, err = jsonField(s, step.S, binary)
 		} else if i, invalid := strconv.ParseInt(strings.TrimLeft(step.S, " \t\n\v\f\r"), 10, 32); invalid == nil {
 			s = jsonElement(s, i)
 		} else {
@@ -183,7 +274,7 @@ func jsonbContains(ctx *Context, s, part string) bool {
 			continue
 		}
 		key, _ := jsonAsText(wanted) // cannot fail, because stored jsonb has only valid escapes
-		mine, _ := jsonField(s, key.S, true)
+		mine := jsonbField(s, key.S)
 		if wanted, rest = nextJSON(rest); mine == "" || !jsonbContains(ctx, mine, wanted) {
 			return false
 		}
@@ -218,6 +309,13 @@ func lazyJSON(text string, levels int8) JSONValue {
 	v, _ := p.value("JSON value") // The text of a jsonb is valid.
 	return v
 }
+
+// OpenJSONB returns the value of a jsonb text with its Items or Fields. Those of inner arrays and objects must be read
+// only after a call of Open. The result is not safe for concurrent use.
+func OpenJSONB(text string) *JSONValue { return new(lazyJSON(text, lazyLevels)).parsed() }
+
+// Open fills in the Items or Fields of a part of the result of OpenJSONB, and returns v.
+func (v *JSONValue) Open() *JSONValue { return v.parsed() }
 
 // parsed fills in the Items or Fields of v if it lacks them, and returns v.
 func (v *JSONValue) parsed() *JSONValue {

@@ -42,16 +42,14 @@ func runJSONPath(
 	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
 	r.vars = noVariables
 	if vars.JSON != noVariables.Raw {
-		if r.vars, err = mustJSON(vars.JSON); err != nil {
-			return nil, false, err
-		}
+		r.vars = new(lazyJSON(vars.JSON, lazyLevels))
 	}
 	if r.vars.Kind != JSONObject {
 		return nil, false, pgerror.New(pgerror.InvalidParameterValue, "\"vars\" argument is not an object").
 			WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.")
 	}
 	for name, datetime := range vars.Datetimes {
-		r.vars.Field(name).datetime = datetime
+		r.vars.parsed().Field(name).datetime = datetime
 	}
 	err = r.run(p.root, root, p.lax, &r.results)
 	found = r.results
@@ -371,6 +369,9 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 	if err := r.run(p, v, r.path.lax, &found); err != nil || !r.path.lax {
 		return found, err
 	}
+	if len(found) == 1 && found[0].Kind != JSONArray {
+		return found, nil
+	}
 	var flat []*JSONValue
 	for _, e := range found {
 		if e.Kind != JSONArray {
@@ -402,6 +403,10 @@ func (r *pathRun) number(p *pathItem, v *JSONValue, side, operator string) (*apd
 	return decimalFromText(operand[0].Raw)
 }
 
+var pathOperators = map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
+	"+": AddNumeric, "-": SubtractNumeric, "*": MultiplyNumeric, "/": DivideNumeric, "%": ModuloNumeric,
+}
+
 func (r *pathRun) arithmetic(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	left, err := r.number(p.left, v, "left", p.text)
 	if err != nil {
@@ -411,9 +416,7 @@ func (r *pathRun) arithmetic(p *pathItem, v *JSONValue, found *[]*JSONValue) err
 	if err != nil {
 		return err
 	}
-	operation := map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
-		"+": AddNumeric, "-": SubtractNumeric, "*": MultiplyNumeric, "/": DivideNumeric, "%": ModuloNumeric}[p.text]
-	result, err := operation(left, right)
+	result, err := pathOperators[p.text](left, right)
 	if e, ok := errors.AsType[*pgerror.Error](err); ok {
 		return pathError{e}
 	}

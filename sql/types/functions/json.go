@@ -70,9 +70,15 @@ func extractPath(operator string, t *types.T) types.EvalFunc {
 }
 
 func defineJSONSets(d definitions, prefix string) {
+	parse := func(text string) (*types.JSONValue, error) {
+		if prefix == "jsonb" {
+			return types.OpenJSONB(text), nil
+		}
+		return types.ParseJSON(types.JSON, text)
+	}
 	each := func(name string, form func(*types.JSONValue) types.Datum) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			v, err := types.ParseJSON(types.JSON, a[0].S)
+			v, err := parse(a[0].S)
 			if err != nil {
 				return nil, err
 			}
@@ -98,7 +104,7 @@ func defineJSONSets(d definitions, prefix string) {
 		return func(_ *types.Context, a []types.Datum) (_ types.RowSource, err error) {
 			text, v := strings.TrimSpace(a[0].S), &types.JSONValue{}
 			if asText { // Otherwise an escape that cannot be converted to text is no error.
-				v, err = types.ParseJSON(types.JSON, a[0].S)
+				v, err = parse(a[0].S)
 			}
 			switch kind := types.JSONKindOf(text); {
 			case err != nil:
@@ -128,7 +134,7 @@ func defineJSONSets(d definitions, prefix string) {
 	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", false))
 	d.rows(prefix+"_array_elements_text("+prefix+")", elements(prefix+"_array_elements_text", true))
 	d.rows(prefix+"_object_keys("+prefix+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		v, err := types.ParseJSON(types.JSON, a[0].S)
+		v, err := parse(a[0].S)
 		switch {
 		case err != nil:
 			return nil, err
@@ -168,10 +174,7 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 	if len(path.Dims) > 1 {
 		return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 	}
-	v, err := types.ParseJSON(types.JSON, target.S)
-	if err != nil {
-		return types.DNull, err
-	}
+	v := types.OpenJSONB(target.S)
 	if v.Kind != types.JSONArray && v.Kind != types.JSONObject {
 		what := "cannot set path in scalar"
 		if edit.remove {
@@ -183,14 +186,13 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 		return target, nil
 	}
 	if !edit.remove {
-		if edit.value, err = types.ParseJSON(types.JSON, value.S); err != nil {
-			return types.DNull, err
-		}
+		edit.value = types.OpenJSONB(value.S)
 	}
 	if err := edit.apply(v, path.Elems, 0); err != nil {
 		return types.DNull, err
 	}
-	return valueAsJSONB(v)
+	b, err := v.AppendJSONB(make([]byte, 0, len(target.S)+len(value.S)))
+	return types.String(string(b)), err
 }
 
 // apply edits v in place.
@@ -205,7 +207,7 @@ func (e jsonEdit) apply(v *types.JSONValue, path []types.Datum, level int) error
 			return e.applyToObject(v, element)
 		}
 		if child := v.Field(element); child != nil {
-			return e.apply(child, path, level+1)
+			return e.apply(child.Open(), path, level+1)
 		}
 	case types.JSONArray:
 		index, err := strconv.ParseInt(strings.TrimLeft(element, " "), 10, 32)
@@ -220,7 +222,7 @@ func (e jsonEdit) apply(v *types.JSONValue, path []types.Datum, level int) error
 		if last {
 			e.applyToArray(v, i)
 		} else if i >= 0 && i < len(v.Items) {
-			return e.apply(&v.Items[i], path, level+1)
+			return e.apply(v.Items[i].Open(), path, level+1)
 		}
 	}
 	return nil
