@@ -85,6 +85,9 @@ func (a *Array) sizeOfElements() int64 {
 	if a.growth.covers(a) {
 		return a.elementBytes
 	}
+	if t := a.Elem; t != nil && (t.Family == BoolFamily || t.Family == IntFamily || t.Family == FloatFamily) {
+		return DatumBytes * int64(len(a.Elems))
+	}
 	return elementsSize(a.Elems, 1)
 }
 
@@ -160,6 +163,14 @@ func sameInts(a, b []int32) bool {
 // containsElement reports whether a contains e, which must not be NULL. It returns false early if the statement is
 // canceled, so the caller must check ctx.Interrupted.
 func containsElement(ctx *Context, t *T, a *Array, e Datum) bool {
+	if t.Family == IntFamily {
+		for i := range a.Elems {
+			if a.Elems[i].I == e.I && !a.Elems[i].Null {
+				return ctx.Interrupted() == nil
+			}
+		}
+		return false
+	}
 	for _, mine := range a.Elems {
 		if ctx.Interrupted() != nil {
 			break
@@ -204,7 +215,7 @@ func defineArrays() {
 	defineBind("array_cat", func(args []*T, _ *T) EvalFunc {
 		element := args[0].Elem
 		return func(ctx *Context, a []Datum) (Datum, error) {
-			if err := ctx.Reserve(a[0].Size() + a[1].Size()); err != nil {
+			if err := ctx.Reserve(totalSize(a)); err != nil {
 				return DNull, err
 			}
 			return ConcatenateArrays(element, a[0], a[1])

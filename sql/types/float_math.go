@@ -20,6 +20,14 @@ func sumOf(a, b float64) doubleDouble {
 	return doubleDouble{s, (a - (s - t)) + (b - t)}
 }
 
+// normalized is sumOf in half as many steps, for a low part whose exponent is not greater than that of the high one.
+// That holds where it is used (Joldes, Muller and Popescu, "Tight and rigorous error bounds for basic building blocks
+// of double-word arithmetic", 2017).
+func normalized(high, low float64) doubleDouble {
+	s := high + low
+	return doubleDouble{s, low - (s - high)}
+}
+
 func productOf(a, b float64) doubleDouble {
 	p := a * b
 	return doubleDouble{p, math.FMA(a, b, -p)}
@@ -28,13 +36,13 @@ func productOf(a, b float64) doubleDouble {
 func (a doubleDouble) plus(b doubleDouble) doubleDouble {
 	s := sumOf(a.high, b.high)
 	t := sumOf(a.low, b.low)
-	s = sumOf(s.high, s.low+t.high)
-	return sumOf(s.high, s.low+t.low)
+	s = normalized(s.high, s.low+t.high)
+	return normalized(s.high, s.low+t.low)
 }
 
 func (a doubleDouble) times(b doubleDouble) doubleDouble {
 	p := productOf(a.high, b.high)
-	return sumOf(p.high, p.low+(a.high*b.low+a.low*b.high))
+	return normalized(p.high, p.low+(a.high*b.low+a.low*b.high))
 }
 
 func (a doubleDouble) over(b doubleDouble) doubleDouble {

@@ -31,13 +31,18 @@ func countOf(marks string) func(string) int {
 	}
 }
 
-// jsonCountOf is like countOf for JSON text, and ignores characters within strings.
+// jsonCountOf is like countOf for JSON text, and ignores characters within strings unless there are too few to matter.
 func jsonCountOf(marks string) func(string) int {
 	var isMark [256]bool
 	for i := range len(marks) {
 		isMark[marks[i]] = true
 	}
+	countAll := countOf(marks)
 	return func(text string) (n int) {
+		const few = 512
+		if all := countAll(text); all < few {
+			return all
+		}
 		quoted := false
 		for i := 0; i < len(text); i++ {
 			switch c := text[i]; {
@@ -120,7 +125,7 @@ var functionCosts = byName(map[string]cost{
 	starts_with split_part btrim ltrim rtrim get_byte get_bit bit_count texteq textne text_lt text_le text_gt text_ge
 	byteaeq byteane bytealt byteale byteagt byteage textlike textnlike bytealike byteanlike textregexeq textregexne
 	texticregexeq texticregexne regexp_* textcat byteacat repeat lpad rpad replace string_to_array string_to_table
-	array_cat array_fill array_position arraycontains arraycontained arrayoverlap array_eq array_ne unnest
+	array_fill array_position arraycontains arraycontained arrayoverlap array_eq array_ne unnest
 	jsonb_eq jsonb_ne jsonb_lt jsonb_le jsonb_gt jsonb_ge jsonb_cmp jsonb_contains jsonb_contained jsonb_exists
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
 	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat
@@ -151,11 +156,11 @@ var functionCosts = byName(map[string]cost{
 	`xml texttoxml xmlparse xml_is_*`: xmlTree,
 })
 
-// ignoresSize lists the functions that neither copy nor decode their arguments, and at most compare them. They have no
-// guard, because computing the size of an array argument could take longer than the call itself.
+// ignoresSize lists the functions that at most compare their arguments, or copy them after a call of Context.Reserve.
+// They have no guard, because computing the size of an array argument could take longer than the call itself.
 var ignoresSize = byName(map[string]bool{
 	`octet_length cardinality array_length array_lower array_upper array_ndims array_dims generate_subscripts pg_typeof
-	num_nulls num_nonnulls count min max array_agg array_append`: true,
+	num_nulls num_nonnulls count min max array_agg array_append array_cat`: true,
 })
 
 // byName expands a map whose keys are space-separated lists of names into a map with one key per name.

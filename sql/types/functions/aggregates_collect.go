@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"slices"
 	"unsafe"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -41,16 +42,13 @@ func defineCollections(d definitions) {
 type arrayCollection struct {
 	element *types.T
 	nested  *types.T
-	some    bool
 	dims    []int32
 	bounds  []int32
-	count   int32
-	items   []types.Datum
+	items   []types.Datum // the inputs
 	bytes   int64
 }
 
 func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
-	c.some = true
 	if c.nested == nil {
 		c.items = append(c.items, a[0])
 		c.bytes += datumBytes + a[0].Size()
@@ -68,7 +66,7 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	if len(array.Dims) == 0 {
 		return pgerror.New(pgerror.ArraySubscriptError, "cannot accumulate empty arrays")
 	}
-	if c.count == 0 {
+	if len(c.items) == 0 {
 		c.dims, c.bounds = array.Dims, array.Bounds
 	}
 	same := len(c.dims) == len(array.Dims)
@@ -78,22 +76,24 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	if !same {
 		return pgerror.New(pgerror.ArraySubscriptError, "cannot accumulate arrays of different dimensionality")
 	}
-	c.count++
-	c.items = append(c.items, array.Elems...)
-	c.bytes += a[0].Size()
+	c.items = append(c.items, a[0])
+	c.bytes += datumBytes + a[0].Size()
 	return nil
 }
 
 func (c *arrayCollection) Result(*types.Context) (types.Datum, error) {
-	if !c.some {
+	if len(c.items) == 0 {
 		return types.DNull, nil
 	}
-	items := append([]types.Datum(nil), c.items...)
 	if c.nested == nil {
-		return arrayOf(c.element, items), nil
+		return arrayOf(c.element, slices.Clip(c.items)), nil // Add only appends.
+	}
+	elements := make([]types.Datum, 0, len(c.items)*len(c.items[0].Array().Elems))
+	for _, item := range c.items {
+		elements = append(elements, item.Array().Elems...)
 	}
 	return types.ArrayOf(&types.Array{
-		Elem: c.element, Elems: items, Dims: append([]int32{c.count}, c.dims...),
+		Elem: c.element, Elems: elements, Dims: append([]int32{int32(len(c.items))}, c.dims...),
 		Bounds: append([]int32{1}, c.bounds...),
 	}), nil
 }

@@ -1,8 +1,10 @@
 package functions
 
 import (
+	"encoding/binary"
 	"math"
 	"math/big"
+	"math/bits"
 	"strings"
 
 	"github.com/cockroachdb/apd/v3"
@@ -61,9 +63,9 @@ func quantize(d *apd.Decimal, scale int32, round bool) *apd.Decimal {
 		divisor := powerOfTen(-shift)
 		var remainder apd.BigInt
 		out.Coeff.QuoRem(&d.Coeff, divisor, &remainder)
-		remainder.Mul(&remainder, apd.NewBigInt(2))
+		remainder.Add(&remainder, &remainder)
 		if round && remainder.Cmp(divisor) >= 0 {
-			out.Coeff.Add(&out.Coeff, apd.NewBigInt(1))
+			out.Coeff.Add(&out.Coeff, &numericOne.Coeff)
 		}
 	}
 	if out.Coeff.Sign() == 0 {
@@ -169,22 +171,42 @@ func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
 	return rescale(out, scale)
 }
 
-// integerSquareRoot sets root to the square root of n, rounded down. It starts Newton's method from the root of a
-// float, and so needs far fewer steps than big.Int.Sqrt.
+// integerSquareRoot sets root to the square root of n, rounded down. It starts Newton's method from the root of the
+// leading bits, and so needs far fewer steps than big.Int.Sqrt.
 func integerSquareRoot(root, n *apd.BigInt) {
 	if n.Sign() == 0 {
 		root.SetInt64(0)
 		return
 	}
-	const floatBits = 52
+	const wordBits = 126
+	if n.BitLen() <= wordBits {
+		root.SetUint64(wordSquareRoot(n))
+		return
+	}
 	var next apd.BigInt
-	shift := uint(max(n.BitLen()-floatBits+1, 0) / 2)
-	root.SetUint64(uint64(math.Sqrt(float64(next.Rsh(n, 2*shift).Uint64()))) + 2)
+	shift := uint(n.BitLen()-wordBits+1) / 2
+	root.SetUint64(wordSquareRoot(next.Rsh(n, 2*shift)) + 1)
 	for root.Lsh(root, shift); ; root.Set(&next) {
 		next.Quo(n, root)
 		if next.Rsh(next.Add(&next, root), 1).Cmp(root) >= 0 {
 			return
 		}
+	}
+}
+
+// wordSquareRoot is integerSquareRoot for a positive number of at most 126 bits.
+func wordSquareRoot(n *apd.BigInt) uint64 {
+	var b [16]byte
+	n.FillBytes(b[:])
+	high, low := binary.BigEndian.Uint64(b[:]), binary.BigEndian.Uint64(b[8:])
+	const above = 1 + 0x1p-50 // makes up for the rounding errors
+	root := uint64(math.Sqrt(float64(high)*0x1p64+float64(low))*above) + 1
+	for {
+		quotient, _ := bits.Div64(high, low, root)
+		if quotient >= root {
+			return root
+		}
+		root = quotient + (root-quotient)/2
 	}
 }
 

@@ -328,7 +328,7 @@ func rankWeights(array types.Datum) (textsearch.Weights, error) {
 	case len(a.Elems) < len(weights):
 		return weights, pgerror.New(pgerror.ArraySubscriptError, "array of weight is too short")
 	}
-	if _, err := lexemesOf(array, "array of weight"); err != nil {
+	if _, err := elementsWithoutNulls(array); err != nil {
 		return weights, pgerror.New(pgerror.NullValueNotAllowed, "array of weight must not contain nulls")
 	}
 	for i := range weights {
@@ -347,10 +347,15 @@ func defineRanks(d definitions) {
 		"ts_rank": textsearch.Vector.Rank, "ts_rank_cd": textsearch.Vector.RankCovers,
 	} {
 		for _, normalized := range []string{"", ",int4"} {
+			normalization := func(a []types.Datum) int {
+				if normalized == "" {
+					return 0
+				}
+				return int(a[len(a)-1].I)
+			}
 			d.scalar(name+"(tsvector,tsquery"+normalized+")",
 				func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-					normalization := append(a[:len(a):len(a)], types.Int(0))[2].I
-					r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), int(normalization))
+					r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), normalization(a))
 					return types.Float(float64(r)), err
 				})
 			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")",
@@ -359,8 +364,7 @@ func defineRanks(d definitions) {
 					if err != nil {
 						return types.DNull, err
 					}
-					normalization := append(a[:len(a):len(a)], types.Int(0))[3].I
-					r, err := rank(a[1].TSVector(), ctx, weights, a[2].TSQuery(), int(normalization))
+					r, err := rank(a[1].TSVector(), ctx, weights, a[2].TSQuery(), normalization(a))
 					return types.Float(float64(r)), err
 				})
 		}

@@ -86,6 +86,9 @@ func (c *class) contains(r rune) bool {
 
 // matches is like contains, but can ignore case.
 func (c *class) matches(r rune, ignoreCase bool, letters ctype.Letters) bool {
+	if len(c.ranges) == 0 { // such as the dot
+		return c.negated
+	}
 	if !ignoreCase {
 		return c.contains(r)
 	}

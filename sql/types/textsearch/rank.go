@@ -36,7 +36,7 @@ func (v Vector) length() int {
 
 // distinctWords returns the words of a query, sorted and without duplicates.
 func distinctWords(q Query) []*Node {
-	words := q.words(nil)
+	words := q.words(make([]*Node, 0, 4))
 	slices.SortStableFunc(words, func(a, b *Node) int { return strings.Compare(a.Word, b.Word) })
 	return slices.CompactFunc(words, func(a, b *Node) bool { return a.Word == b.Word })
 }

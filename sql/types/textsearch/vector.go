@@ -51,6 +51,11 @@ func NewVector(lexemes []Lexeme) (Vector, error) {
 		l.Positions = slices.Clip(l.Positions)
 		v = append(v, l)
 	}
+	return v.normalized()
+}
+
+// normalized completes a vector whose lexemes are sorted and distinct.
+func (v Vector) normalized() (Vector, error) {
 	for i := range v {
 		v[i].Positions = normalPositions(v[i].Positions)
 	}
@@ -74,8 +79,12 @@ func (v Vector) textSize() int {
 
 // normalPositions sorts positions and removes duplicates, keeping the highest weight.
 func normalPositions(positions []Position) []Position {
-	if len(positions) <= 1 {
-		return positions
+	ascending := min(len(positions), 1)
+	for ascending < len(positions) && positions[ascending-1].At() < positions[ascending].At() {
+		ascending++
+	}
+	if ascending == len(positions) {
+		return positions[:min(len(positions), maxPositions)]
 	}
 	positions = slices.Clone(positions)
 	slices.SortFunc(positions, func(a, b Position) int {
@@ -294,22 +303,26 @@ func (v Vector) Concatenate(w Vector) (Vector, error) {
 			last = max(last, l.Positions[n-1].At())
 		}
 	}
-	lexemes := append(make([]Lexeme, 0, len(v)+len(w)), v...)
+	merged := make(Vector, 0, len(v)+len(w))
+	positions := make([]Position, 0, v.length()+w.length())
 	for _, l := range w {
-		var positions []Position
-		if i, ok := v.find(l.Word); ok && len(l.Positions) > 0 {
-			positions = slices.Clone(v[i].Positions)
+		start := len(positions)
+		for len(v) > 0 && v[0].Word < l.Word {
+			merged, v = append(merged, v[0]), v[1:]
+		}
+		if len(v) > 0 && v[0].Word == l.Word {
+			positions, v = append(positions, v[0].Positions...), v[1:]
 		}
 		// Shifted positions are clamped to maxPosition, so stop after the first one that reaches it.
 		for _, p := range l.Positions {
-			if n := len(positions); n > 0 && positions[n-1].At() == maxPosition {
+			if n := len(positions); n > start && positions[n-1].At() == maxPosition {
 				break
 			}
 			positions = append(positions, NewPosition(p.At()+last, p.Weight()))
 		}
-		lexemes = append(lexemes, Lexeme{l.Word, positions})
+		merged = append(merged, Lexeme{l.Word, slices.Clip(positions[start:])})
 	}
-	return NewVector(lexemes)
+	return append(merged, v...).normalized()
 }
 
 // ParseVector parses the text form. It returns 42601 for bad syntax, and 54000 if a word or the vector is too long.
