@@ -43,8 +43,65 @@ func TestRecordCosts(t *testing.T) {
 				costs = append(costs, c.measureSizes(call[0], types, domainsOf(call[1], types))...)
 			}
 		}
-		c.must(os.WriteFile(*costsPage, []byte(describeCosts(costs)), 0o666))
+		c.must(os.WriteFile(*costsPage, []byte(describeCosts(costs)+describeStored(c.measureStored())), 0o666))
 	})
+}
+
+// storedColumns has an expression for the value of a column v in row i, and the calls to measure on that column.
+var storedColumns = []struct{ label, value, calls string }{
+	{"12 integers", "ARRAY(SELECT n * i FROM generate_series(1, 12) n)", integerCalls},
+	{"200 integers", "ARRAY(SELECT n * i FROM generate_series(1, 200) n)", integerCalls + "¦v[190]"},
+	{"8 words", "ARRAY(SELECT left(md5(n || '.' || i), 6) FROM generate_series(1, 8) n)", wordCalls},
+	{"100 words", "ARRAY(SELECT left(md5(n || '.' || i), 6) FROM generate_series(1, 100) n)", wordCalls},
+	{"jsonb, 7 keys", "jsonb_set('" + typicalDocument + "', '{id}', to_jsonb(i))",
+		`v ->> 'paid'¦v #> '{b,name}'¦v @> '{"kind": "order"}'¦v @? '$.b ? (@.a > 10)'`},
+	{"jsonb, 50 keys", "(SELECT jsonb_object_agg('field_' || n, left(md5(n || '.' || i), 12)) " +
+		"FROM generate_series(1, 50) n)", `v ->> 'field_5'¦v ->> 'field_48'¦v ? 'missing'¦v @? '$.field_25'`},
+	{"jsonb, 20 objects", "(SELECT jsonb_object_agg('field_' || n, jsonb_build_object('id', n * i, 'name', " +
+		"left(md5(n || '.' || i), 12))) FROM generate_series(1, 20) n)", `v -> 'field_10' ->> 'name'`},
+	{"text, 32 bytes", "md5(i::text)", textCalls},
+	{"text, 1 kB", "(SELECT string_agg(md5(n || '.' || i), ' ') FROM generate_series(1, 30) n)", textCalls},
+	{"text, Cyrillic", "translate(md5(i::text), '0123456789abcdef', 'абвгдежзиклмноп ')", "v < 'ёлка'¦upper(v)"},
+}
+
+const (
+	integerCalls = "cardinality(v)¦v[5]¦-1 = ANY (v)¦v @> '{60}'"
+	wordCalls    = "cardinality(v)¦v[5]¦'red' = ANY (v)¦array_to_string(v, ',')"
+	textCalls    = "length(v)¦left(v, 10)¦v LIKE '%abc%'"
+)
+
+// measureStored measures calls on the columns of a table, including its scan.
+func (c *comparison) measureStored() (costs []cost) {
+	const rows, scans = 20000, 10
+	for n, column := range storedColumns {
+		calls := slices.DeleteFunc(split(column.calls), func(call string) bool {
+			return !c.only.MatchString(call + " of stored " + column.label)
+		})
+		if len(calls) == 0 {
+			continue
+		}
+		c.execute(fmt.Sprintf("CREATE TABLE stored%d AS SELECT %s AS v FROM generate_series(1, %d) i",
+			n, column.value, rows))
+		c.execute(fmt.Sprint("VACUUM ANALYZE stored", n))
+		c.rows(c.postgres, "SET max_parallel_workers_per_gather = 0") // Only the time of one process is measured.
+		for _, call := range calls {
+			measured := cost{call: call + " of stored " + column.label}
+			c.current = fmt.Sprintf("SELECT count(%s) FROM stored%d", call, n)
+			c.execute(c.current)
+			for range scans {
+				total, _ := c.processorTimes(c.current)
+				measured.postgres += total.postgres / (rows * scans)
+				measured.cairn += total.cairn / (rows * scans)
+			}
+			c.logCost(measured)
+			costs = append(costs, measured)
+		}
+	}
+	return costs
+}
+
+func (c *comparison) logCost(measured cost) {
+	c.t.Logf("%5.1f %7.0f %7.0f %s", measured.ratio(), measured.postgres, measured.cairn, measured.call)
 }
 
 func quoted(name string) string { return `"` + name + `"` }
@@ -68,7 +125,7 @@ var typical = map[string][]string{
 func (c *comparison) measureSizes(template string, types []string, domains [][]string) (costs []cost) {
 	measure := func(labels []string) {
 		if measured, ok := c.measureCall(cost{call: filled(template, labels)}, template, types, domains); ok {
-			c.t.Logf("%5.1f %7.0f %7.0f %s", measured.ratio(), measured.postgres, measured.cairn, measured.call)
+			c.logCost(measured)
 			costs = append(costs, measured)
 		}
 	}
@@ -182,12 +239,22 @@ func describeCosts(costs []cost) string {
 		isOutside := func(c cost) bool { return c.ratio() <= bounds[i] || c.ratio() > upper }
 		count := len(slices.DeleteFunc(slices.Clone(costs), isOutside))
 		label := strings.Replace(fmt.Sprintf("%g to %g", bounds[i], upper), "to +Inf", "or more", 1)
-		page += fmt.Sprintf("| %s | %d | %s |\n", label, count, strings.Repeat("█", (80*count+len(costs)-1)/len(costs)))
+		bar := int(math.Ceil(80 * float64(count) / float64(max(len(costs), 1))))
+		page += fmt.Sprintf("| %s | %d | %s |\n", label, count, strings.Repeat("█", bar))
 	}
-	page += "\n## The highest ratios\n\n| Call | Cairn (ns) | PostgreSQL (ns) | Ratio |\n|---|--:|--:|--:|\n"
-	for _, c := range costs[:min(len(costs), 20)] {
+	return page + "\n## The highest ratios\n\n" + tableOf(costs[:min(len(costs), 20)])
+}
+
+func describeStored(costs []cost) string {
+	return "\n## Stored values\n\nThese calls read the column `v` of a table. The time includes that of the scan.\n\n" +
+		tableOf(costs)
+}
+
+func tableOf(costs []cost) string {
+	table := "| Call | Cairn (ns) | PostgreSQL (ns) | Ratio |\n|---|--:|--:|--:|\n"
+	for _, c := range costs {
 		call := strings.ReplaceAll(c.call, "|", `\|`)
-		page += fmt.Sprintf("| `%s` | %.0f | %.0f | %.1f |\n", call, c.cairn, c.postgres, c.ratio())
+		table += fmt.Sprintf("| `%s` | %.0f | %.0f | %.1f |\n", call, c.cairn, c.postgres, c.ratio())
 	}
-	return page
+	return table
 }
