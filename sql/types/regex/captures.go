@@ -2,6 +2,7 @@ package regex
 
 import (
 	"slices"
+	"unicode/utf8"
 )
 
 // division is the state of assigning capture groups within a repetition such as (a|b)*: the repetition has completed
@@ -94,33 +95,29 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 			return m.fits(part, begin, end) && m.attempt(func() bool { return m.assignCaptures(part, begin, end) })
 		})
 	case repetition:
-		if n.most == 0 {
-			return true
-		}
-		if n.least == 1 && n.most == unbounded && !m.expression.references {
-			return m.assignLastRound(n, begin, end)
-		}
-		const manyRounds = 256
-		d := division{n, 0, begin, end}
-		if n.most == unbounded && end-begin > manyRounds && m.attempt(func() bool { return m.divideDirectly(d) }) {
-			return true
-		}
-		return m.divideRepetition(d)
+		return m.assignRounds(n, begin, end)
 	}
 	return true
 }
 
-// assignLastRound assigns the capture groups of x+. PostgreSQL reads that as x*x, so the earlier rounds together take
-// as much or as little as the repetition prefers.
-func (m *matcher) assignLastRound(n *node, begin, end int) bool {
-	defer m.returnTo(m.held)
-	middles := slices.Insert(m.ends(n, begin, end), 0, begin)
-	if n.prefers != shorter {
-		slices.Reverse(middles)
+// assignRounds is assignCaptures for a repetition.
+func (m *matcher) assignRounds(n *node, begin, end int) bool {
+	const manyRounds = 256
+	part, d := n.parts[0], division{n, 0, begin, end}
+	switch {
+	case n.split != nil:
+		return m.assignCaptures(n.split, begin, end)
+	case begin == end && part.kind == reference: // Even \1* fails if its group has not matched.
+		return m.groups[2*part.number-2] >= 0 && (n.least == 0 || m.assignCaptures(part, begin, end))
+	case begin == end && n.least == 0: // An empty round sets the groups, unless the part is non-greedy.
+		if part.prefers != shorter {
+			m.divideRepetition(d)
+		}
+		return true
+	case n.least <= 1 && n.most == unbounded && end-begin > manyRounds:
+		return m.attempt(func() bool { return m.divideDirectly(d) }) || m.divideRepetition(d)
 	}
-	return slices.ContainsFunc(middles, func(middle int) bool {
-		return m.fits(n.parts[0], middle, end) && m.assignCaptures(n.parts[0], middle, end)
-	})
+	return m.divideRepetition(d)
 }
 
 // divideSequence divides the text among the parts of a sequence, starting with part i. The preferences of earlier parts
@@ -146,7 +143,7 @@ func (m *matcher) divideSequence(n *node, i, begin, end int) bool {
 // preferred offset, and returns false if that does not lead to a solution. divideRepetition would try the same division
 // first, but recursively, with a stack frame per round.
 func (m *matcher) divideDirectly(d division) bool {
-	for held := m.held; d.begin < d.end; d.rounds++ {
+	for held := m.held; d.begin < d.end; {
 		ends := m.preferred(d.repetition.parts[0], d.begin, d.end)
 		m.returnTo(held)
 		i := slices.IndexFunc(ends, func(middle int) bool { return middle > d.begin })
@@ -155,7 +152,7 @@ func (m *matcher) divideDirectly(d division) bool {
 		}
 		d.begin = ends[i]
 	}
-	return m.divideRepetition(d)
+	return true
 }
 
 // divideRound assigns the capture groups of one round of a repetition, which matches text[d.begin:middle]. It first
@@ -171,14 +168,6 @@ func (m *matcher) divideRound(d division, middle int) bool {
 // round can end, and reports whether it succeeded. Afterwards the capture groups hold what the last round matched.
 func (m *matcher) divideRepetition(d division) bool {
 	n, part := d.repetition, d.repetition.parts[0]
-	if d.begin == d.end {
-		if d.rounds > 0 && d.rounds >= n.least {
-			return true
-		}
-		// No text remains. If the repeated part can match the empty string, run one empty round so that its capture
-		// groups are set.
-		return m.fits(part, d.begin, d.end) && m.assignCaptures(part, d.begin, d.end) || d.rounds >= n.least
-	}
 	if n.most != unbounded && d.rounds == n.most {
 		return false
 	}
@@ -190,8 +179,9 @@ func (m *matcher) divideRepetition(d division) bool {
 	}
 	defer m.returnTo(m.held)
 	found := slices.ContainsFunc(m.preferred(part, d.begin, d.end), func(middle int) bool {
-		return middle > d.begin && m.attempt(func() bool {
-			return m.divideRound(d, middle) && m.divideRepetition(division{n, d.rounds + 1, middle, d.end})
+		return m.mayEndRound(d, middle) && m.attempt(func() bool {
+			return m.divideRound(d, middle) &&
+				(middle == d.end || m.divideRepetition(division{n, d.rounds + 1, middle, d.end}))
 		})
 	})
 	const entryBytes = 80
@@ -202,4 +192,14 @@ func (m *matcher) divideRepetition(d division) bool {
 		m.failed[d] = struct{}{}
 	}
 	return found
+}
+
+// mayEndRound reports whether the next round of a division may end at an offset. As in PostgreSQL's regexec.c, no round
+// follows the end of the text, and an earlier round is empty only if too few characters remain for the required ones.
+func (m *matcher) mayEndRound(d division, middle int) bool {
+	missing := d.repetition.least - (d.rounds + 1)
+	if middle == d.end {
+		return missing <= 0
+	}
+	return middle > d.begin || (missing > 0 && missing >= utf8.RuneCountInString(m.text[d.begin:d.end]))
 }

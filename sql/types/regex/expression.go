@@ -155,7 +155,7 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 	}
 	e := &Expression{
 		root: root, groups: len(p.groups), ignoreCase: p.options.IgnoreCase, letters: options.Letters,
-		references: p.references,
+		references: root.references,
 	}
 	c := compiler{groups: p.groups}
 	if !c.emit(root) {

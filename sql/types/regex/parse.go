@@ -1,6 +1,7 @@
 package regex
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,9 +29,10 @@ const (
 type preference uint8
 
 const (
-	none preference = iota
-	longer
-	shorter
+	none    preference = 0
+	longer  preference = 1
+	shorter preference = 2
+	mixed              = longer | shorter // only for node.preferences
 )
 
 // unbounded is the value of node.most for a repetition without an upper bound, such as * and +.
@@ -40,8 +42,10 @@ const unbounded = -1
 type node struct {
 	kind    kind
 	prefers preference
-	class   class   // for characters
-	parts   []*node // for all kinds except characters, reference and constraint
+	// preferences is the union of the preferences of the node and all nodes below it.
+	preferences preference
+	class       class   // for characters
+	parts       []*node // for all kinds except characters, reference and constraint
 	// least and most are the bounds of a repetition. number identifies the group of a group or back reference.
 	least, most, number int
 	// groupsBefore and groupsAfter are set for a repetition. They count the capture groups that open before its start
@@ -53,8 +57,24 @@ type node struct {
 	// captures is set if the node contains capture groups or back references. matcher.assignCaptures must then work out
 	// which text each of its parts matched.
 	captures bool
+	// references is set if the node contains back references.
+	references bool
+	// split is x{m-1,n-1}x for a repetition x{m,n} with m > 0, if x has capture groups but no back references.
+	// PostgreSQL's regcomp.c reads it that way, so the earlier rounds together take as much or as little as the
+	// repetition prefers, and the last round can be empty.
+	split *node
 	// begin and end delimit the node's instructions in the program.
 	begin, end int
+}
+
+// add appends a part to the node, which inherits its preference unless it already has one.
+func (n *node) add(part *node) *node {
+	n.parts = append(n.parts, part)
+	n.captures = n.captures || part.captures
+	n.references = n.references || part.references
+	n.prefers = cmp.Or(n.prefers, part.prefers)
+	n.preferences |= n.prefers | part.preferences
+	return n
 }
 
 // condition is a zero-width assertion about a position in the text.
@@ -105,9 +125,8 @@ type parser struct {
 	at      int
 	depth   int
 	// groups lists the capture groups opened so far, with group n at index n-1. closed records which have been closed.
-	groups     []*node
-	closed     []bool
-	references bool
+	groups []*node
+	closed []bool
 	// lookaroundDepth is the nesting depth of lookaround constraints, within which parentheses do not capture.
 	lookaroundDepth int
 	// parts counts the atoms and branches parsed so far, so that a pattern that would exceed maximumProgram
@@ -240,8 +259,7 @@ func (p *parser) alternatives() (*node, *pgerror.Error) {
 		if err != nil {
 			return nil, err
 		}
-		out.parts = append(out.parts, branch)
-		out.captures = out.captures || branch.captures
+		out.add(branch)
 		if p.at >= len(p.text) || p.text[p.at] != '|' {
 			break
 		}
@@ -262,7 +280,10 @@ func (p *parser) branch() (*node, *pgerror.Error) {
 		if err := p.blanks(); err != nil {
 			return nil, err
 		}
-		if p.at >= len(p.text) || p.text[p.at] == '|' || p.text[p.at] == ')' && p.depth > 0 {
+		if p.endsBranch() {
+			if out.captures {
+				out.parts = joinPlainParts(out.parts)
+			}
 			return out, nil
 		}
 		before := len(p.groups)
@@ -273,12 +294,32 @@ func (p *parser) branch() (*node, *pgerror.Error) {
 		if part, err = p.quantified(part, before); err != nil {
 			return nil, err
 		}
-		out.parts = append(out.parts, part)
-		out.captures = out.captures || part.captures
-		if out.prefers == none {
-			out.prefers = part.prefers
-		}
+		out.add(part)
 	}
+}
+
+func (p *parser) endsBranch() bool {
+	return p.at >= len(p.text) || p.text[p.at] == '|' || (p.text[p.at] == ')' && p.depth > 0)
+}
+
+// joinPlainParts makes one part of each run of parts that have neither captures nor conflicting preferences. As in
+// PostgreSQL, the run as a whole takes as much or as little as it prefers: in a?(?:ab)?(b*), it takes all of "ab".
+func joinPlainParts(parts []*node) (joined []*node) {
+	var run *node
+	for _, part := range parts {
+		if run == nil {
+			run = &node{kind: sequence}
+		}
+		if part.captures || run.preferences|part.preferences == mixed {
+			joined, run = append(joined, part), nil
+			continue
+		}
+		if len(run.parts) == 0 {
+			joined = append(joined, run)
+		}
+		run.add(part)
+	}
+	return joined
 }
 
 // quantified parses the quantifier after an atom, if there is one.
@@ -290,8 +331,7 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 		return atom, nil
 	}
 	out := &node{
-		kind: repetition, parts: []*node{atom}, captures: atom.captures, most: unbounded, prefers: longer,
-		groupsBefore: groupsBefore, groupsAfter: len(p.groups),
+		kind: repetition, most: unbounded, prefers: longer, groupsBefore: groupsBefore, groupsAfter: len(p.groups),
 	}
 	fixed := false
 	switch p.text[p.at] {
@@ -327,6 +367,24 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 	}
 	if p.at < len(p.text) && (strings.IndexByte("*+?", p.text[p.at]) >= 0 || p.text[p.at] == '{' && p.digitAt(p.at+1)) {
 		return nil, invalid("quantifier operand invalid")
+	}
+	if out.most == 0 {
+		return &node{kind: sequence}, nil
+	}
+	if err := p.blanks(); err != nil {
+		return nil, err
+	}
+	isOnce := out.least == 1 && out.most == 1
+	if isOnce && atom.captures && atom.kind != reference && atom.prefers == none && p.endsBranch() {
+		return atom, nil // PostgreSQL drops the preference of such a quantifier.
+	}
+	out.add(atom)
+	if out.least > 0 && atom.captures && !atom.references {
+		earlier := &node{
+			kind: repetition, parts: out.parts, prefers: out.prefers,
+			least: out.least - 1, most: max(out.most-1, unbounded),
+		}
+		out.split = (&node{kind: sequence}).add(earlier).add(atom)
 	}
 	return out, nil
 }
@@ -436,8 +494,7 @@ func (p *parser) parenthesis() (*node, *pgerror.Error) {
 		return nil, err
 	}
 	p.closed[out.number-1] = true
-	out.parts, out.prefers = []*node{inner}, inner.prefers
-	return out, nil
+	return out.add(inner), nil
 }
 
 // enclosed parses the contents of parentheses, and the closing parenthesis.
@@ -495,8 +552,7 @@ func (p *parser) reference(number int) (*node, *pgerror.Error) {
 	if number > len(p.groups) || !p.closed[number-1] || p.lookaroundDepth > 0 {
 		return nil, invalid("invalid backreference number")
 	}
-	p.references = true
-	return &node{kind: reference, number: number, captures: true}, nil
+	return &node{kind: reference, number: number, captures: true, references: true}, nil
 }
 
 // shorthand returns the class of \d, \s, \w and their negations.

@@ -99,6 +99,9 @@ func (c *compiler) emit(n *node) bool {
 			c.program[i].target = len(c.program)
 		}
 	case repetition:
+		if n.split != nil {
+			return c.emit(n.split)
+		}
 		return c.repeat(n)
 	case reference:
 		// An NFA cannot match a back reference exactly, so emit a copy of the referenced group, which accepts any text
