@@ -40,7 +40,7 @@ func runJSONPath(
 	p := r.path
 	root := new(lazyJSON(target, lazyLevels))
 	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
-	r.vars = noVariables
+	r.vars, r.silent = noVariables, silent
 	if vars.JSON != noVariables.Raw {
 		if r.vars, err = mustJSON(vars.JSON); err != nil {
 			return nil, false, err
@@ -74,7 +74,10 @@ func JSONPathExists(ctx *Context, useZone bool, target, path string, vars PathVa
 		return DNull, err
 	}
 	// In lax mode, the path exists as soon as it yields one value, and an error after that is ignored.
-	r := &pathRun{ctx: ctx, useZone: useZone, path: p, onlyExistence: p.lax}
+	r := &pathRun{ctx: ctx, useZone: useZone, path: p}
+	if p.lax {
+		r.onlyExistence = &r.results
+	}
 	found, failed, err := runJSONPath(r, target, vars, silent)
 	if err != nil || failed {
 		return DNull, err
@@ -102,7 +105,7 @@ func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent
 	return DNull, pgerror.New(pgerror.SingletonJSONItemRequired, "single boolean result is expected")
 }
 
-// errFound ends a run with onlyExistence.
+// errFound ends the search for the values of pathRun.onlyExistence.
 var errFound = errors.New("the path has a value")
 
 // pathError is a suppressible evaluation error, which a predicate turns into unknown.
@@ -140,8 +143,10 @@ type pathRun struct {
 	// strict mode for the accessors that follow .**. Automatic wrapping and unwrapping of arrays depends on path.lax
 	// instead, which never changes.
 	lax bool
-	// onlyExistence is set if the caller only asks whether there is a value.
-	onlyExistence bool
+	// silent is set while a pathError is suppressed, which it always is within a predicate.
+	silent bool
+	// onlyExistence is the list of values of which the caller or exists() only asks whether it is empty, or nil.
+	onlyExistence *[]*JSONValue
 	results       []*JSONValue
 	size          int64 // the length of the innermost subscripted array
 	objects       int64 // the number of objects that keyvalue() has assigned an ID
@@ -157,7 +162,7 @@ func (r *pathRun) follow(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
 	if next == nil {
 		*found = append(*found, v)
-		if r.onlyExistence && found == &r.results {
+		if found == r.onlyExistence {
 			return errFound
 		}
 		const valueBytes, pairBytes = 128, 512
@@ -280,7 +285,11 @@ func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	r.lax = true
 	defer func() { r.lax = lax }()
 	if p.first == 0 {
-		if err := r.follow(p, v, found); err != nil {
+		err := r.follow(p, v, found)
+		// PostgreSQL's jsonpath_exec.c forgets a suppressed error for a container itself, and goes on to its contents.
+		_, soft := errors.AsType[pathError](err)
+		isForgotten := soft && r.silent && !v.isScalar()
+		if err != nil && !isForgotten {
 			return err
 		}
 	}
@@ -427,7 +436,7 @@ func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	}
 	for _, e := range operand {
 		if e.Kind != JSONNumber {
-			if r.onlyExistence && p == r.path.root && p.next == nil {
+			if found == r.onlyExistence && p.next == nil {
 				continue
 			}
 			return pathFailure(pgerror.JSONNumberNotFound,
@@ -532,6 +541,9 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 // test evaluates a predicate.
 func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
 	defer r.dropOperands(r.foundBytes)
+	silent := r.silent
+	r.silent = true
+	defer func() { r.silent = silent }()
 	switch p.kind {
 	case pathAnd, pathOr:
 		decisive := truthOf(p.kind == pathOr)
@@ -554,17 +566,27 @@ func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
 		t, err := r.test(p.left, v)
 		return truthOf(t == isUnknown), err
 	case pathExists:
-		var found []*JSONValue
-		err := r.run(p.left, v, r.path.lax, &found)
-		if _, soft := errors.AsType[pathError](err); soft {
-			if r.path.lax && len(found) > 0 {
-				return isTrue, nil
-			}
-			return isUnknown, nil
-		}
-		return truthOf(len(found) > 0), err
+		return r.exists(p.left, v)
 	}
 	return r.compare(p, v)
+}
+
+// exists evaluates exists(p). In lax mode, it stops at the first value.
+func (r *pathRun) exists(p *pathItem, v *JSONValue) (truth, error) {
+	var found []*JSONValue
+	outer := r.onlyExistence
+	if r.path.lax {
+		r.onlyExistence = &found
+	}
+	err := r.run(p, v, r.path.lax, &found)
+	r.onlyExistence = outer
+	if err == errFound {
+		return isTrue, nil
+	}
+	if _, soft := errors.AsType[pathError](err); soft {
+		return isUnknown, nil
+	}
+	return truthOf(len(found) > 0), err
 }
 
 // compare tests each pair of values of the two operands. In lax mode, the first true pair decides the result. In strict
@@ -572,7 +594,13 @@ func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
 func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 	left, err := r.sequence(p.left, v)
 	right := []*JSONValue{nil}
-	if err == nil && p.right != nil {
+	switch {
+	case err != nil || p.right == nil:
+	case p.kind == pathStartsWith: // An array is not unwrapped here.
+		var prefix []*JSONValue
+		err = r.run(p.right, v, false, &prefix)
+		right = prefix
+	default:
 		right, err = r.sequence(p.right, v)
 	}
 	if _, soft := errors.AsType[pathError](err); soft {
