@@ -278,8 +278,7 @@ func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, locat
 
 // appendZoneName formats a time zone's abbreviation, or its offset if it has none.
 func appendZoneName(b []byte, style DateStyle, local int64, offset int, location *time.Location) []byte {
-	seconds, _ := floorDivide(local-int64(offset)*1e6, 1e6)
-	name, _ := time.Unix(seconds+postgresEpoch, 0).In(location).Zone()
+	name, _ := ZoneAt(location, local-int64(offset)*1e6)
 	if name == "" || name[0] == '+' || name[0] == '-' {
 		if style == PostgresDates {
 			b = append(b, ' ')

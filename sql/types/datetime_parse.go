@@ -136,7 +136,7 @@ func (d *datetimeDecoder) zoneName(name string) error {
 	}
 	location, err := LoadLocation(name)
 	if err != nil {
-		return unknownZone(name)
+		return err
 	}
 	d.location = location
 	return nil

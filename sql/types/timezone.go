@@ -139,15 +139,12 @@ func lookupZone(name string) (*time.Location, error) {
 }
 
 // LoadLocation finds a time zone by its name, in upper or lower case, or by a POSIX specification such as "UTC+3",
-// which is west of Greenwich. It returns 22023 if there is none.
+// which is west of Greenwich. It returns 22023 if there is none, and 0A000 for the rules that checkChanges refuses.
 func LoadLocation(name string) (*time.Location, error) {
 	if zone, ok := namedZones()[strings.TrimPrefix(strings.ToLower(name), "posix/")]; ok {
 		return zone.load()
 	}
-	if location, ok := posixZone(name); ok {
-		return location, nil
-	}
-	return nil, unknownZone(name)
+	return posixZone(name)
 }
 
 // The parts of a POSIX time zone specification: a name and offset for standard time, optionally a name and offset for
@@ -163,26 +160,68 @@ var posixSpecification = regexp.MustCompile(
 
 // posixZone reads a POSIX time zone specification, such as "+02:00" or "CET-1CEST,M3.5.0,M10.5.0/3". Its offsets count
 // west of Greenwich.
-func posixZone(s string) (*time.Location, bool) {
+func posixZone(s string) (*time.Location, error) {
 	const maxLength = 255 // as in PostgreSQL
 	if len(s) > maxLength {
-		return nil, false
+		return nil, unknownZone(s)
 	}
 	m := posixSpecification.FindStringSubmatch(strings.ToUpper(s))
 	if m == nil {
-		return nil, false
+		return nil, unknownZone(s)
 	}
 	standard, offset, summer, summerOffset, rules := strings.Trim(m[1], "<>"), m[2], m[3], m[4], m[5]
 	west, ok := posixOffset(offset)
-	if _, valid := posixOffset(cmp.Or(summerOffset, "0")); !ok || !valid {
-		return nil, false
+	summerWest, valid := posixOffset(cmp.Or(summerOffset, offset))
+	if !ok || !valid {
+		return nil, unknownZone(s)
 	}
 	if summer == "" {
-		return time.FixedZone(standard, -west), true
+		return time.FixedZone(standard, -west), nil
+	}
+	if rules != "" {
+		if err := checkChanges(s, rules, max(west, -west, summerWest, -summerWest)); err != nil {
+			return nil, err
+		}
 	}
 	rule := "<" + standard + ">" + offset + "<" + strings.Trim(summer, "<>") + ">" + summerOffset + rules
-	location, err := makeLocation(m[0], standard, []zonePeriod{{dawnOfTime, -west}}, rule)
-	return location, err == nil
+	return makeLocation(m[0], standard, []zonePeriod{{dawnOfTime, -west}}, rule)
+}
+
+// checkChanges validates the two rules of a POSIX zone whose offsets are at most some seconds from UTC. Package time
+// considers each year on its own, so it refuses changes that can fall near the turn of the year or near each other.
+func checkChanges(zone, rules string, largestOffset int) error {
+	start, end, _ := strings.Cut(rules[1:], ",")
+	firstStart, lastStart, validStart := daysOfChange(start)
+	firstEnd, lastEnd, validEnd := daysOfChange(end)
+	if !validStart || !validEnd {
+		return unknownZone(zone)
+	}
+	margin := 3 + 2*(largestOffset/86400)
+	if min(firstStart, firstEnd) < margin || max(lastStart, lastEnd) > 364-margin ||
+		max(firstStart, firstEnd)-min(lastStart, lastEnd) < margin {
+		return pgerror.Unsupported("a time zone whose offset changes within days of the new year or of another change")
+	}
+	return nil
+}
+
+// daysOfChange returns bounds on the day of the year, counted from 0, of a change such as "M3.2.0/1" or "J60", and
+// whether its fields are within range.
+func daysOfChange(change string) (first, last int, ok bool) {
+	date, clock, _ := strings.Cut(change, "/")
+	seconds, ok := posixOffset(cmp.Or(clock, "2"))
+	fields := strings.Split(strings.TrimLeft(date, "JM"), ".")
+	n, _ := strconv.Atoi(fields[0])
+	first, last = n-1, n
+	if date[0] == 'M' {
+		const week = 7
+		first = time.Date(2001, time.Month(n), 1, 0, 0, 0, 0, time.UTC).YearDay() - 1 + week*int(fields[1][0]-'1')
+		last = first + week
+		if fields[1] == "5" { // This is the last week, which can be the fourth.
+			first, last = first-week, first+3
+		}
+	}
+	days, _ := floorDivide(int64(seconds), 86400)
+	return first + int(days), last + int(days), ok && n <= 365 && (n > 0 || date[0] != 'J')
 }
 
 // posixOffset returns the seconds of an offset that matches posixClock, and whether its fields are within range.
@@ -252,13 +291,18 @@ func decodeZone(s string) (int, error) {
 	return offset, nil
 }
 
-// offsetAt returns a zone's offset, in seconds east of UTC, at a timestamptz.
-func offsetAt(location *time.Location, timestamp int64) int {
+// ZoneAt returns a zone's abbreviation, and its offset in seconds east of UTC, at a timestamptz.
+func ZoneAt(location *time.Location, timestamp int64) (abbreviation string, offset int) {
 	if location == time.UTC {
-		return 0
+		return "UTC", 0
 	}
 	seconds, _ := floorDivide(timestamp, 1e6)
-	_, offset := time.Unix(seconds+postgresEpoch, 0).In(location).Zone()
+	return time.Unix(equivalentTime(location, seconds+postgresEpoch), 0).In(location).Zone()
+}
+
+// offsetAt is like ZoneAt for the offset alone.
+func offsetAt(location *time.Location, timestamp int64) int {
+	_, offset := ZoneAt(location, timestamp)
 	return offset
 }
 
@@ -272,7 +316,7 @@ func offsetOfLocal(location *time.Location, local int64) int {
 	}
 	const day = 86400
 	seconds, _ := floorDivide(local, 1e6)
-	seconds += postgresEpoch
+	seconds = equivalentTime(location, seconds+postgresEpoch-day) + day
 	before := time.Unix(seconds-day, 0).In(location)
 	_, first := before.Zone()
 	_, end := before.ZoneBounds()

@@ -45,6 +45,21 @@ func makeLocation(name, abbreviation string, periods []zonePeriod, rule string) 
 // dawnOfTime is before every timestamp, in Unix seconds.
 const dawnOfTime = math.MinInt64 / 1_000_000
 
+// equivalentTime returns a time, in Unix seconds like its argument, around which a zone has the same offsets. Package
+// time applies a POSIX rule on the wrong days before 1970, so for a zone that has always followed one, it adds a
+// multiple of the 400 years after which the calendar repeats.
+func equivalentTime(location *time.Location, seconds int64) int64 {
+	if seconds >= 0 {
+		return seconds
+	}
+	const cycle = 146097 * 86400
+	_, firstChange := time.Unix(dawnOfTime, 0).In(location).ZoneBounds()
+	if firstChange.IsZero() || firstChange.Unix() > dawnOfTime+cycle {
+		return seconds
+	}
+	return seconds%cycle + cycle
+}
+
 //go:embed pgdata/changing_zones.tsv
 var changingZoneData string
 

@@ -143,11 +143,7 @@ func zoneOffset(ctx *types.Context, timestamp int64) int {
 }
 
 func offsetAt(location *time.Location, timestamp int64) int {
-	if location == time.UTC {
-		return 0
-	}
-	seconds, _ := floorDivide(timestamp, microsPerSecond)
-	_, offset := time.Unix(seconds+postgresEpoch, 0).In(location).Zone()
+	_, offset := types.ZoneAt(location, timestamp)
 	return offset
 }
 

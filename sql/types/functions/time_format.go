@@ -182,7 +182,7 @@ func defineTimeFormats(d definitions) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
-		zone, offset := types.TimeOf(a[0].I).In(locationOf(ctx)).Zone()
+		zone, offset := types.ZoneAt(locationOf(ctx), a[0].I)
 		m := brokenDownTime{
 			civil: civilOf(a[0].I + int64(offset)*microsPerSecond), zone: zone, offset: offset, hasZone: true,
 		}
