@@ -244,18 +244,7 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	if signA == 0 {
 		return &apd.Decimal{Exponent: -numericMinSignificant}, nil
 	}
-	// PostgreSQL's limit on the natural logarithm of the result, which allows about 2,600 decimal digits
-	const maxLogarithm = 2000 * 3.01
-	logarithm := estimateLogarithm(a, b)
-	if math.Abs(logarithm) > maxLogarithm {
-		if logarithm > 0 {
-			return nil, numericOverflow()
-		}
-		return &apd.Decimal{Exponent: -numericMaxDisplayScale}, nil
-	}
-	weight := logarithm * 0.434294481903252
-	scale := min(max(numericMinSignificant-int64(weight), scaleOf(a), scaleOf(b), 0), numericMaxDisplayScale)
-	return checkedNumeric(powerToScale(a, b, scale, int64(weight)))
+	return powerByLogarithm(a, b)
 }
 
 func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error) {

@@ -3,43 +3,67 @@ package types
 import (
 	"math"
 	"math/big"
+	"strconv"
 
 	"github.com/cockroachdb/apd/v3"
 )
 
-// Logarithms, exponentials and powers with a fractional exponent are computed in binary floating point, because
-// decimal arithmetic takes seconds for results with thousands of digits.
+// Logarithms are computed in binary floating point, because decimal arithmetic takes seconds for results with thousands
+// of digits. Powers and exponentials round their intermediate results to the scales that PostgreSQL's numeric.c uses,
+// because those decide the last digit of a result that is nearly a tie, as the powers of numbers near 1 often are.
 
-// estimateLogarithm returns b * ln|a| with a relative error of about 1e-9. Neither a nor b need fit in a float64.
-func estimateLogarithm(a, b *apd.Decimal) float64 {
-	const precision = 64
-	logarithm := binaryOf(new(apd.Decimal).Abs(a), uint(4*a.NumDigits())+precision)
-	distance := new(big.Float).Sub(logarithm, big.NewFloat(1))
-	if small, _ := distance.Float64(); math.Abs(small) < 1e-9 {
-		logarithm = distance
-	} else if math.Abs(small) < 0.5 {
-		logarithm = big.NewFloat(math.Log1p(small))
-	} else {
-		logarithm = big.NewFloat(roughLogarithm(logarithm))
+// guardDigits is the number of digits that an intermediate result has beyond those of the final one.
+const guardDigits = 8
+
+// log10E is the decimal logarithm of e, as PostgreSQL rounds it.
+const log10E = 0.434294481903252
+
+// LogarithmWeight estimates the exponent of ln d in scientific notation. Callers use it to choose a scale that gives
+// enough significant digits. d is finite.
+func LogarithmWeight(d *apd.Decimal) int {
+	if d.Sign() <= 0 {
+		return 0
 	}
-	estimate, _ := logarithm.Mul(logarithm, binaryOf(b, precision)).Float64()
-	return estimate
+	if d.Cmp(apd.New(9, -1)) >= 0 && d.Cmp(apd.New(11, -1)) <= 0 {
+		scale := scaleOf(d)
+		var distance apd.BigInt
+		if distance.Sub(&rescale(d, scale).Coeff, PowerOfTen(scale)).Sign() == 0 {
+			return 0
+		}
+		return int(apd.NumDigits(&distance) - 1 - scale)
+	}
+	// Approximate d by its first two base-10000 digits.
+	exponent := d.NumDigits() + int64(d.Exponent) - 1
+	weight, rest := floorDivide(exponent, 4)
+	value, _ := strconv.Atoi((d.Coeff.String() + "0000000")[:rest+5])
+	return int(math.Log10(math.Abs(math.Log(float64(value)) + float64(weight*4-4)*math.Ln10)))
 }
 
-// powerToScale returns a^b rounded to a scale. The result has about weight digits before its decimal point. If a is
-// negative, b must be an integer.
-func powerToScale(a, b *apd.Decimal, scale, weight int64) *apd.Decimal {
-	// The power is computed as exp(b × ln a), which multiplies any error in ln a by b. So add one digit of precision
-	// for each integer digit of b.
-	precision := bitsFor(max(scale+weight, 0) + max(b.NumDigits()+int64(b.Exponent), 0))
-	if CompareNumeric(new(apd.Decimal).Abs(a), apd.New(1, 0)) == 0 {
-		precision = bitsFor(scale) // |a| is 1, so ln |a| is exactly 0 and needs no extra precision, however large b is.
+// powerByLogarithm returns a^b as exp(b × ln |a|). Both are finite, and a is not 0. If it is negative, b is an integer.
+func powerByLogarithm(a, b *apd.Decimal) (*apd.Decimal, error) {
+	base := new(apd.Decimal).Abs(a)
+	baseWeight := int64(LogarithmWeight(base))
+	logarithm := func(digits int64) *apd.Decimal {
+		scale := max(digits+guardDigits-baseWeight, 0)
+		product := LogarithmToScale(base, scale)
+		product.Coeff.Mul(&product.Coeff, &b.Coeff)
+		product.Exponent, product.Negative = product.Exponent+b.Exponent, product.Negative != b.Negative
+		return rescale(product, scale)
 	}
-	x := binaryLogarithm(binaryOf(new(apd.Decimal).Abs(a), precision))
-	x = binaryExponential(x.Mul(x, binaryOf(b, precision)))
-	result := decimalOf(x, scale)
+	// PostgreSQL's limit on the natural logarithm of the result, which allows about 2,600 decimal digits
+	const maxLogarithm = 2000 * 3
+	estimate, _ := binaryOf(logarithm(0), 64).Float64()
+	switch {
+	case estimate >= maxLogarithm:
+		return nil, numericOverflow()
+	case estimate <= -maxLogarithm:
+		return &apd.Decimal{Exponent: -numericMaxDisplayScale}, nil
+	}
+	weight := int64(estimate * log10E)
+	scale := min(max(numericMinSignificant-weight, scaleOf(a), scaleOf(b), 0), numericMaxDisplayScale)
+	result := ExponentialToScale(logarithm(max(scale+weight, 0)), scale)
 	result.Negative = a.Negative && !result.IsZero() && RoundNumeric(b, 0).Coeff.Bit(0) == 1
-	return result
+	return result, nil
 }
 
 // LogarithmToScale returns ln x rounded to a scale. x is finite and positive.
@@ -47,23 +71,67 @@ func LogarithmToScale(x *apd.Decimal, scale int64) *apd.Decimal {
 	return decimalOf(binaryLogarithm(binaryOf(x, bitsFor(scale))), scale)
 }
 
-// ExponentialToScale returns e^x rounded to a scale. The result has about weight digits before its decimal point.
-func ExponentialToScale(x *apd.Decimal, scale, weight int64) *apd.Decimal {
-	return decimalOf(binaryExponential(binaryOf(x, bitsFor(scale+max(weight, 0)))), scale)
+// ExponentialToScale returns e^x rounded to a scale. |x| is at most 6000. It halves x until the Taylor series converges
+// quickly, and then squares the result once for each halving.
+func ExponentialToScale(x *apd.Decimal, scale int64) *apd.Decimal {
+	estimate, _ := binaryOf(x, 64).Float64()
+	weight, halvings := int64(estimate*log10E), int64(0)
+	for ; math.Abs(estimate) > 0.01; estimate /= 2 {
+		halvings++
+	}
+	digits := max(1+weight+scale+int64(float64(halvings)*math.Log10(2)), 0) + guardDigits
+	// small is the halved |x| in units of 10^-smallScale, and term is in units of 10^-termScale.
+	smallScale, termScale := scaleOf(x)+halvings, digits-1
+	sumScale := max(smallScale, termScale)
+	ten := func(exponent int64) *big.Int { return PowerOfTen(exponent).MathBigInt() }
+	var term, series, n, remainder big.Int
+	// divide rounds z / divisor, which is not negative, half up.
+	divide := func(z, divisor *big.Int) {
+		z.QuoRem(z, divisor, &remainder)
+		if remainder.Lsh(&remainder, 1).Cmp(divisor) >= 0 {
+			z.Add(z, remainder.SetInt64(1))
+		}
+	}
+	small, unit := rescale(x, smallScale).Coeff.MathBigInt(), ten(smallScale)
+	small.Rsh(small, uint(halvings))
+	add := func(sum, z *big.Int, power int64) {
+		if x.Negative && power%2 == 1 {
+			sum.Sub(sum, z)
+		} else {
+			sum.Add(sum, z)
+		}
+	}
+	divide(term.Mul(term.Mul(small, small), ten(termScale)), new(big.Int).Mul(unit, unit))
+	for power := int64(2); term.Sign() != 0; power++ {
+		divide(&term, n.SetInt64(power))
+		add(&series, &term, power)
+		divide(term.Mul(&term, small), unit)
+	}
+	add(unit, small, 1)
+	series.Add(series.Mul(&series, ten(sumScale-termScale)), unit.Mul(unit, ten(sumScale-smallScale)))
+	result := &apd.Decimal{Exponent: int32(-sumScale)}
+	result.Coeff.SetMathBigInt(&series)
+	for range halvings {
+		weight, _ := floorDivide(result.NumDigits()+int64(result.Exponent)-1, 4) // in base 10000
+		result.Coeff.Mul(&result.Coeff, &result.Coeff)
+		result.Exponent *= 2
+		result = rescale(result, max(digits-8*weight, 0))
+	}
+	return rescale(result, scale)
 }
 
 // bitsFor returns the binary precision to use for computing a result with the given number of decimal digits. It
 // includes guard digits to absorb rounding errors.
 func bitsFor(digits int64) uint {
-	const guardDigits = 30
-	return uint(float64(digits+guardDigits) * math.Log2(10))
+	const spareDigits = 30
+	return uint(float64(digits+spareDigits) * math.Log2(10))
 }
 
 // decimalOf rounds x to a scale, half away from zero. It overwrites x.
 func decimalOf(x *big.Float, scale int64) *apd.Decimal {
 	negative := x.Sign() < 0
 	x.Abs(x).Mul(x, binaryOf(apd.New(1, int32(scale)), x.Prec()))
-	// An exact tie, as in 0.25^11.5, must round away from zero whichever way the error of x has gone.
+	// The logarithm of a number near 1 can exceed a tie by less than the error of x.
 	coefficient, _ := x.Add(x, halfAndABit).Int(nil)
 	result := &apd.Decimal{Exponent: int32(-scale), Negative: negative && coefficient.Sign() != 0}
 	result.Coeff.SetMathBigInt(coefficient)

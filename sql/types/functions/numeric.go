@@ -196,50 +196,23 @@ func squareRootScale(d *apd.Decimal) int32 {
 	return limitScale(numericMinimumDigits-decimal, d)
 }
 
-// logarithmWeight estimates the exponent of ln(d) in scientific notation. Callers use it to choose a result scale that
-// gives enough significant digits.
-func logarithmWeight(d *apd.Decimal) int {
-	if d.Negative || d.IsZero() {
-		return 0
-	}
-	if d.Cmp(apd.New(9, -1)) >= 0 && d.Cmp(apd.New(11, -1)) <= 0 {
-		x := subtract(d, numericOne)
-		if x.IsZero() {
-			return 0
-		}
-		weight, digit := leading(x)
-		return weight*4 + int(math.Log10(float64(digit)))
-	}
-	digits := d.Coeff.String()
-	weight, _ := leading(d)
-	// Approximate d by its first two base-10000 digits, which make up the first want decimal digits.
-	want := adjusted(d) - 4*weight + 1 + 4
-	value := 0.0
-	for i := range want {
-		value *= 10
-		if i < len(digits) {
-			value += float64(digits[i] - '0')
-		}
-	}
-	logarithm := math.Log(value) + float64(weight*4-4)*math.Ln10
-	return int(math.Log10(math.Abs(logarithm)))
-}
-
 // naturalLog returns ln(d) rounded to a scale. d must be positive and finite.
 func naturalLog(d *apd.Decimal, scale int32) *apd.Decimal {
 	return types.LogarithmToScale(d, int64(scale))
 }
 
 func numericLog(base, d *apd.Decimal) *apd.Decimal {
-	baseWeight, weight := logarithmWeight(base), logarithmWeight(d)
+	baseWeight, weight := types.LogarithmWeight(base), types.LogarithmWeight(d)
 	scale := limitScale(numericMinimumDigits-(weight-baseWeight), base, d)
-	digits := int32(max(int(scale)+10, int(scale)-baseWeight+10, int(scale)-weight+10))
-	return divide(naturalLog(d, digits+8), naturalLog(base, digits+8), scale)
+	// Both logarithms get 8 more significant digits than the result.
+	digits := scale + int32(weight-baseWeight) + 8
+	dividend := naturalLog(d, max(digits-int32(weight), 0))
+	return divide(dividend, naturalLog(base, max(digits-int32(baseWeight), 0)), scale)
 }
 
 func numericExp(d *apd.Decimal) (*apd.Decimal, error) {
 	f, _ := d.Float64()
-	if f >= 3*numericMaximumScale {
+	if f >= 3*numericMaximumResult {
 		return nil, errNumericOverflow()
 	}
 	weight := min(max(f*0.434294481903252, -numericMaximumResult), numericMaximumResult)
@@ -247,7 +220,7 @@ func numericExp(d *apd.Decimal) (*apd.Decimal, error) {
 	if f < -3*numericMaximumScale {
 		return rescale(numericZero, scale), nil
 	}
-	return types.ExponentialToScale(d, int64(scale), int64(weight)), nil
+	return types.ExponentialToScale(d, int64(scale)), nil
 }
 
 func decimal1(f func(*apd.Decimal) (*apd.Decimal, error)) types.EvalFunc {
@@ -364,7 +337,7 @@ func defineNumericPowers(d definitions) {
 		if x.Form == apd.Infinite {
 			return x, nil
 		}
-		return naturalLog(x, limitScale(numericMinimumDigits-logarithmWeight(x), x)), nil
+		return naturalLog(x, limitScale(numericMinimumDigits-types.LogarithmWeight(x), x)), nil
 	})
 	log := func(base, x *apd.Decimal) (*apd.Decimal, error) {
 		if isNaN(x) || isNaN(base) {
