@@ -111,6 +111,10 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 	if math.Abs(f) >= 1<<53 || bits == 32 && math.Abs(f) >= 1<<24 {
 		return appendLargeFloat(b, f, bits, limit)
 	}
+	if bits == 32 && math.Abs(f) == 0x1p-12 {
+		// Of all floats, only this one lies halfway between two shortest forms of which strconv picks the odd one.
+		return appendGeneral(b, f, 8, limit)
+	}
 	return appendGeneral(b, f, -1, limit)
 }
 

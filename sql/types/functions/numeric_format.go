@@ -167,7 +167,12 @@ func defineNumberFormats(d definitions) {
 			if f, err := numberFormats.get(a[1].S, parseNumberFormat); err == nil && f.overflows(a[0].I) {
 				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")
 			}
-			return format(a, func(f *numberFormat) (string, string) { return f.decimalDigits(apd.New(a[0].I, 0)) })
+			return format(a, func(f *numberFormat) (string, string) {
+				if f.exponent && name == "int4" { // PostgreSQL prints it as a float, and so rounds ties to even.
+					return f.floatDigits(float64(a[0].I), 0)
+				}
+				return f.decimalDigits(apd.New(a[0].I, 0))
+			})
 		})
 	}
 	d.scalar("to_char(numeric,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {

@@ -160,6 +160,7 @@ func (k Kind) Parse(text string, weak func() bool) (Number, error) {
 }
 
 // Format returns the number with hyphens. If short is set, it uses the short notation of its kind, if there is one.
+// As in PostgreSQL, those of UPC and ISSN do not show that the number is Corrected.
 func (n Number) Format(short bool) string {
 	digits := n.digits()
 	body, check := hyphenate(digits[:12]), digits[12:]
@@ -167,9 +168,9 @@ func (n Number) Format(short bool) string {
 	switch kind := kindOf(digits); {
 	case !short:
 	case kind == UPC:
-		return digits[1:] + mark
+		return digits[1:]
 	case kind == ISSN:
-		return digits[3:7] + "-" + digits[7:10] + checkModulo11(digits[3:10]) + mark
+		return digits[3:7] + "-" + digits[7:10] + checkModulo11(digits[3:10])
 	case kind == ISMN:
 		body = "M" + strings.TrimPrefix(body, "979-0")
 	case digits[:3] == "978":
