@@ -141,7 +141,7 @@ func (c *Collation) Letters() ctype.Letters {
 
 // IsTurkic reports whether the collation, which may be nil, pairs I with ı and İ with i.
 func (c *Collation) IsTurkic() bool {
-	return c != nil && (c.language == language.Turkish || c.language == language.Azerbaijani)
+	return c != nil && ctype.IsTurkic(c.language)
 }
 
 // Lower implements the function lower under the collation, which may be nil.
@@ -149,7 +149,7 @@ func (c *Collation) Lower(s string) string {
 	if isASCII(s) && !c.IsTurkic() {
 		return strings.ToLower(s)
 	}
-	return c.convertCase(s, cases.Lower, func(r rune) rune { return c.toCase(unicode.LowerCase, r) })
+	return c.convertCase(s, ctype.FullLower, func(r rune) rune { return c.toCase(unicode.LowerCase, r) })
 }
 
 func isASCII(s string) bool {
@@ -166,13 +166,13 @@ func (c *Collation) Upper(s string) string {
 	if isASCII(s) && !c.IsTurkic() {
 		return strings.ToUpper(s)
 	}
-	return c.convertCase(s, cases.Upper, func(r rune) rune { return c.toCase(unicode.UpperCase, r) })
+	return c.convertCase(s, ctype.FullUpper, func(r rune) rune { return c.toCase(unicode.UpperCase, r) })
 }
 
 // Capitalize is like Lower for the function initcap.
 func (c *Collation) Capitalize(s string) string {
 	if c.Letters() == ctype.ICU {
-		return titleCase(cases.Title(c.language), s)
+		return ctype.FullTitle(c.language, s)
 	}
 	next := unicode.UpperCase
 	return strings.Map(func(r rune) rune {
@@ -185,21 +185,6 @@ func (c *Collation) Capitalize(s string) string {
 	}, s)
 }
 
-// titleCase capitalizes words as ICU does. For the caser, a word begins at its first letter, and so "1st" would become
-// "1St".
-func titleCase(title cases.Caser, s string) string {
-	var out strings.Builder
-	start, afterDigit, prefix := 0, false, ""
-	for i, r := range s {
-		if afterDigit && unicode.IsLetter(r) {
-			out.WriteString(title.String(prefix + s[start:i])[len(prefix):])
-			start, prefix = i, "A" // The rest of the word follows a letter.
-		}
-		afterDigit = unicode.IsDigit(r) || (afterDigit && r == '_')
-	}
-	return out.String() + title.String(prefix + s[start:])[len(prefix):]
-}
-
 // Fold is like Lower for the function casefold.
 func (c *Collation) Fold(s string) string {
 	if c.Letters() == ctype.ICU {
@@ -209,11 +194,9 @@ func (c *Collation) Fold(s string) string {
 }
 
 // convertCase applies Unicode's full mapping under the collations that have it, and otherwise maps each character.
-func (c *Collation) convertCase(
-	s string, full func(language.Tag, ...cases.Option) cases.Caser, simple func(rune) rune,
-) string {
+func (c *Collation) convertCase(s string, full func(language.Tag, string) string, simple func(rune) rune) string {
 	if c.Letters() == ctype.ICU {
-		return full(c.language).String(s)
+		return full(c.language, s)
 	}
 	return strings.Map(simple, s)
 }
@@ -465,6 +448,9 @@ func (b *Bound) ComparesByCollation() bool {
 		return false
 	}
 	t := b.Args[0]
+	if t.Elem != nil && t.IsCollatable() { // The element type in a value can have another collation than t.
+		return true
+	}
 	if !t.hasCollation() || (!t.Collation.IsLinguistic() && t.Elem == nil) {
 		return false
 	}
