@@ -74,8 +74,8 @@ func (c *compiler) caseStatement() statement {
 func (s *conditional) run(f *frame) (flow, error) {
 	if s.operand != nil {
 		d, t, err := f.evaluate(s.operand, nil)
-		if err == nil {
-			err = f.store(s.hidden, d, t)
+		if err == nil { // As in PostgreSQL, the variable has the collation of the call, and not that of the operand.
+			err = f.store(s.hidden, d, t.WithCollation(f.routine.Collation, false))
 		}
 		if err != nil {
 			return proceed, err
