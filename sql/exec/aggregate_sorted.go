@@ -56,8 +56,10 @@ func newSortedAggregator(
 	rt *runtime, general *generalAggregator, distinct bool, keys []sortKey, s schema,
 ) *sortedAggregator {
 	a := &sortedAggregator{
-		general: general, distinct: distinct, anyOrder: len(general.direct) == 0 && ignoresOrder(general.function),
-		width: len(general.direct) + len(general.arguments), account: account{rt: rt},
+		general: general, distinct: distinct,
+		// ORDER BY decides which of two equal values, such as 1.0 and 1.00, min and max return.
+		anyOrder: len(keys) == 0 && ignoresOrder(general.function),
+		width:    len(general.direct) + len(general.arguments), account: account{rt: rt},
 	}
 	ts := []*types.T{types.Int8}
 	for i := range general.direct {
