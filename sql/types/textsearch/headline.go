@@ -421,7 +421,7 @@ func (h *headline) around(begin, end int) (first, last int, n wordCount) {
 
 func (h *headline) choose(first, last int) {
 	for i := first; i <= last; i++ {
-		h.tokens[i].chosen = true
+		h.tokens[i].chosen = !h.tokens[i].repeated // As in PostgreSQL, a repetition does not stop another fragment.
 	}
 }
 
