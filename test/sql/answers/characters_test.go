@@ -43,3 +43,23 @@ func TestCharacters(t *testing.T) {
 		}
 	})
 }
+
+// TestCaseInContext converts the case of each character beside letters, digits and accents, under the languages for
+// which ICU has special rules.
+func TestCaseInContext(t *testing.T) {
+	blocks := stableCharacters()
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		contexts := split("§¦§aB¦a§B¦1§b¦a§1b¦1§1b¦I§\u0301¦§\u0307\u0300¦§\u0328\u0301¦ΑΣ§¦§Σ¦§j¦ά§¦§ι")
+		pieces := split("¦ ¦a¦I¦i¦j¦1¦_¦'¦.¦:¦,¦ά¦ι¦υ¦ή¦Σ¦\u0301¦\u0307¦\u0328¦ไทย¦日本")
+		for _, language := range strings.Fields("en lt tr nl el") {
+			for _, function := range strings.Fields("lower upper initcap") {
+				c.compare("SELECT "+function+`(concat($1::text, $2::text, $3::text, $4::text) COLLATE "`+language+
+					`-x-icu")`, 50**most, pieces, pieces, pieces, pieces)
+				for _, context := range contexts {
+					c.compare("SELECT c, "+function+"(replace('"+context+`', '§', c) COLLATE "`+language+`-x-icu")`+
+						" FROM string_to_table($1, NULL) c", len(blocks), blocks)
+				}
+			}
+		}
+	})
+}

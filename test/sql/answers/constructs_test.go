@@ -148,3 +148,95 @@ func TestCollationsInDefinitions(t *testing.T) {
 		}
 	})
 }
+
+var collations = []string{`"default"`, `"C"`, `"en-x-icu"`, "folded"}
+
+// TestCollationsOfForeignKeys runs each referential action between columns of each pair of collations. If only one
+// of them is nondeterministic, PostgreSQL 17 can break the constraint or change the rows of another key, and 18 refuses
+// the constraint. Cairn must then do what PostgreSQL does if both columns have the referenced collation.
+func TestCollationsOfForeignKeys(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.execute(`CREATE FUNCTION outcome(change text) RETURNS text LANGUAGE plpgsql AS $$ BEGIN
+			EXECUTE change;
+			RAISE '%', ARRAY(SELECT k FROM child ORDER BY i);
+			EXCEPTION WHEN raise_exception THEN RETURN SQLERRM; WHEN foreign_key_violation THEN RETURN SQLSTATE;
+			END $$`)
+		changes := split("DELETE FROM parent WHERE i = 1¦DELETE FROM parent WHERE i = 2¦DELETE FROM parent¦" +
+			"UPDATE parent SET k = 'c' WHERE i = 1¦UPDATE parent SET k = 'B' WHERE i = 3¦" +
+			"UPDATE parent SET k = k || i¦UPDATE child SET k = 'B'¦INSERT INTO child VALUES (9, 'B')")
+		actions := split("CASCADE¦SET NULL¦RESTRICT¦NO ACTION")
+		const tables = `DROP TABLE IF EXISTS child, parent;
+			CREATE TABLE parent (i int, k text COLLATE %s PRIMARY KEY);
+			CREATE TABLE child (i int, k text COLLATE %s REFERENCES parent ON DELETE %s ON UPDATE %[3]s, UNIQUE (%s));
+			INSERT INTO parent VALUES (1, 'a'), (2, 'A'), (3, 'b') ON CONFLICT DO NOTHING;
+			INSERT INTO child VALUES (1, 'a'), (2, 'A'), (3, 'b')`
+		for _, choice := range combinations("", 1000, [][]string{collations, collations, actions, {"i", "k, i"}}) {
+			parent, child := choice[0], choice[1]
+			c.rows(c.cairn, fmt.Sprintf(tables, parent, child, choice[2], choice[3]))
+			if parent == "folded" || child == "folded" {
+				child = parent
+			}
+			c.rows(c.postgres, fmt.Sprintf(tables, parent, child, choice[2], choice[3]))
+			c.compare("SELECT outcome($1) -- "+strings.Join(choice, " "), len(changes), changes)
+		}
+	})
+}
+
+// TestCollationsInRoutines compares strings in PL/pgSQL, where the call, a variable or a clause gives the collation.
+func TestCollationsInRoutines(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		statements := []string{
+			"CASE § WHEN 'A' THEN RETURN true; ELSE RETURN false; END CASE",
+			"CASE § WHEN 'b', y THEN RETURN true; ELSE RETURN false; END CASE",
+			"CASE 'A' WHEN § THEN RETURN true; ELSE RETURN false; END CASE",
+			"CASE ARRAY[§] WHEN '{A}' THEN RETURN true; ELSE RETURN false; END CASE",
+			"RETURN CASE § WHEN 'A' THEN true ELSE false END",
+			"SELECT § AS k INTO r; RETURN r.k = 'A'", "y := §; RETURN y = 'A'",
+		}
+		operands := split(`x¦v¦x COLLATE folded¦v COLLATE "C"¦'a'::text`)
+		for _, choice := range combinations("", 1000, [][]string{statements, operands}) {
+			body := strings.ReplaceAll(choice[0], "§", choice[1])
+			c.execute(`CREATE OR REPLACE FUNCTION f(x text) RETURNS bool LANGUAGE plpgsql AS $$
+				DECLARE v text COLLATE folded := x; y text := 'A'; r record; BEGIN ` + body + "; END $$")
+			for _, collation := range collations {
+				c.compare("SELECT f($1::text COLLATE "+collation+") -- "+body, 2, split("a¦A"))
+			}
+		}
+	})
+}
+
+// TestOrderedExtremes gives min and max equal values that can be told apart, so that the order of their input matters.
+func TestOrderedExtremes(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for _, equal := range []string{
+			"numeric|1.0|1.00", "float8|0|-0", "float4|0|-0", "citext|a|A", "interval|PT24H|P1D", "bpchar|a|a ",
+			"text COLLATE folded|a|A", "char(2) COLLATE folded|a|A", "numeric[]|{1.0}|{1.00}",
+		} {
+			words := strings.Split(equal, "|")
+			c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS pairs; CREATE TABLE pairs (i int, y text, k %s);
+				INSERT INTO pairs VALUES (1, 'a', '%s'), (2, 'B', '%s'); CREATE INDEX ON pairs (k)`,
+				words[0], words[1], words[2]))
+			for _, order := range split(`i¦i DESC¦y¦y COLLATE "C"¦k, i DESC`) {
+				for _, rest := range split("¦GROUP BY i > 0") {
+					c.compare(fmt.Sprintf("SELECT min(k ORDER BY %s), max(k ORDER BY %[1]s) FROM pairs %s -- %s",
+						order, rest, words[0]), 1)
+				}
+			}
+		}
+	})
+}
+
+// TestRecollatedArrays compares arrays under another collation than the one with which they were built.
+func TestRecollatedArrays(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		expressions := split("§ = y¦§ <> y¦§ < y¦y >= §¦§ IN (y, '{c}')¦§ IS DISTINCT FROM y¦nullif(§, y)¦" +
+			"§ @> y¦§ && y¦y[1] = ANY (§)¦array_position(§, y[1])¦array_remove(§, y[1])¦array_replace(§, y[1], 'c')¦" +
+			"array_eq(§, y)¦array_lt(§, y)¦array_larger(§, y)¦sign(btarraycmp(§, y))¦width_bucket(y[1], §)¦" +
+			"greatest(§, y)¦(§, 1) = (y, 1)¦(SELECT count(DISTINCT k) FROM (VALUES (§), (y)) v (k))")
+		for _, choice := range combinations("", 1000, [][]string{expressions, collations, collations}) {
+			array := fmt.Sprintf("(ARRAY[$1::text COLLATE %s] COLLATE %s)", choice[1], choice[2])
+			c.compare("SELECT "+strings.ReplaceAll(choice[0], "§", array)+" FROM (SELECT $2::text[]) v (y)",
+				9, split("a¦B"), split("{A}¦{a}¦{B}"))
+		}
+	})
+}

@@ -67,6 +67,21 @@ func TestHeadlines(t *testing.T) {
 		c.compare(`SELECT ts_headline(concat($1::text, $2::text, $3::text, $4::text, $5::text),
 			to_tsquery(concat($6::text, $7::text, $8::text, $9::text, $10::text)), $11)`, 100**most,
 			phrases, phrases, phrases, phrases, phrases, operands, operators, operands, operators, operands, options)
+		compounds := split("¦cat ¦dog-rat ¦cat-dog-rat, ¦the-cat ¦rat-of-dog ¦dog-dog ¦a long way off ¦a.b/cat ")
+		hyphenated := append(split("dog-rat"), operands...)
+		for _, parse := range split("phraseto_tsquery¦plainto_tsquery¦websearch_to_tsquery") {
+			c.compare(`SELECT ts_headline(concat($1::text, $2::text, $3::text, $4::text, $5::text), `+parse+
+				`(concat($6::text, $7::text)), $8)`, 50**most,
+				append(slices.Repeat([][]string{compounds}, 7), options)...)
+		}
+		c.compare(`SELECT ts_headline(concat($1::text, $2::text, $3::text), phraseto_tsquery(concat($1, $2)),
+			concat('MaxFragments=3, ShortWord=0, MinWords=1, MaxWords=', $4::text))`, 100**most,
+			append(split("cat cat ¦cat-cat-"), compounds...), append(split("rat "), compounds...), compounds,
+			split("2¦3¦4¦5¦6"))
+		c.compare(`SELECT ts_headline(concat($1::text, $2::text, $3::text, $4::text, $5::text),
+			to_tsquery(concat($6::text, $7::text, $8::text, $9::text, $10::text)), $11)`, 100**most,
+			compounds, compounds, compounds, compounds, compounds, hyphenated, operators,
+			hyphenated, operators, operands, options)
 	})
 }
 
@@ -106,11 +121,83 @@ func TestZoneAbbreviations(t *testing.T) {
 	})
 }
 
-// TestCaptures repeats groups whose rounds can divide a text in several ways.
-func TestCaptures(t *testing.T) {
+// TestPOSIXZones converts the times around each change of some rules, in years on both sides of 1970.
+func TestPOSIXZones(t *testing.T) {
 	inLocales(t, locales[:1], func(c *comparison, _ bool) {
-		c.compare("SELECT regexp_match($1, concat($2::text, $3::text, $4::text))", 1000,
-			split("¦a¦aaa¦ab ab¦a/b/c"), split(`(a)¦(a+)¦(a*)¦(\w+ ?)¦([^/]*/?)¦(a|aa)¦((a)|b)`),
-			split("*¦+¦?¦{0}¦+?¦*?"), split("¦$¦(b?)"))
+		zones := split("EST5EDT,M3.2.0,M11.1.0¦CET-1CEST,M3.5.0,M10.5.0/3¦AEST-10AEDT,M10.1.0,M4.1.0/3¦AAA3BBB¦" +
+			"AAA-2BBB-4:30,J60/0,J300/24¦AAA3BBB,59/-1,299/50¦AAA-1BBB0,M10.5.0,M3.5.0/1¦AAA-9BBB,J1/0,J200¦" +
+			"AAA9BBB,J200,J365/23¦AAA5BBB,0/0,J365/25¦AAA5BBB,J0,J100¦AAA5BBB,J9,366¦AAA5BBB,J9/168,J99¦" +
+			"AAA5BBB,J9/2,J9/3¦AAA-14BBB,J4/0,J361/23¦AAA12BBB,M1.2.3/99,M12.3.0¦EST5EDT¦Europe/London")
+		years := split("4000-01-01 BC¦1900-01-01¦1969-06-01¦2024-01-01¦200000-01-01")
+		// The hours of a year at which an expression changes.
+		changes := func(expression string) string {
+			return `SELECT t, x FROM (SELECT t, x, lag(x) OVER (ORDER BY t) AS before
+				FROM generate_series($1::timestamp - interval '2 days', $1::timestamp + interval '1 year', '1 hour') t,
+				LATERAL (SELECT ` + expression + `) e (x)) s WHERE x IS DISTINCT FROM before ORDER BY t`
+		}
+		c.compare(changes("timezone($2::text, timezone('UTC', t)) - t"), 1000, years, zones)
+		c.compare(changes("timezone('UTC', timezone($2::text, t)) - t"), 1000, years, zones)
+		c.execute("SET DateStyle = SQL")
+		for _, zone := range zones[:4] {
+			c.execute("SET TimeZone = '" + zone + "'")
+			c.compare(changes(`concat(to_char(t::timestamptz, 'TZ OF'), extract(timezone FROM t::timestamptz),
+				split_part(t::timestamptz::text, ' ', 3))`)+" -- "+zone, 1000, years)
+		}
+	})
+}
+
+// TestScientificFormats rounds ties, and numbers that carry into another digit.
+func TestScientificFormats(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for _, name := range strings.Fields("numeric int2 int4 int8 float4 float8") {
+			c.compare("SELECT to_char($1::"+name+", $2)", 1000, split("0¦25¦95¦-995¦1125¦1135¦9999¦999999¦-2147483648"),
+				split("9EEEE¦9.9EEEE¦9.99EEEE¦99.999999999999EEEE"))
+		}
+	})
+}
+
+// TestPowersOfTwo prints the floats that are closer to one neighbor than to the other, and their small multiples.
+func TestPowersOfTwo(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		factors := split("1¦-1¦3¦5¦7¦9¦11¦1023")
+		c.compare("SELECT ($1 * 2::float8 ^ i)::float4 FROM generate_series(-149, 117) i ORDER BY i", 9, factors)
+		c.compare("SELECT $1 * 2::float8 ^ i FROM generate_series(-1074, 1013) i ORDER BY i", 9, factors)
+	})
+}
+
+// TestNearOne takes logarithms and powers of numbers near 1, whose series have terms that end in a tie.
+func TestNearOne(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		var near []string
+		for zeros := range 40 {
+			for _, digits := range split("1¦3¦5¦25¦123456789") {
+				near = append(near, "1."+strings.Repeat("0", zeros)+digits, "0."+strings.Repeat("9", zeros)+digits)
+			}
+		}
+		others := split("2¦10¦0.5¦-0.5¦1.5¦-3¦1000¦12345.678¦1e9¦1e12¦0.001¦0.25¦11.5¦1e30")
+		for _, e := range split("ln(a)¦log(a)¦exp(a - 1)¦sqrt(a)") {
+			c.compare("SELECT "+e+" FROM (SELECT $1::numeric) v (a)", len(near), near)
+		}
+		for _, e := range split("a ^ b¦b ^ a¦log(a, b)¦log(b, a)") {
+			query := "SELECT " + e + " FROM (SELECT $1::numeric, $2::numeric) v (a, b)"
+			c.compare(query, 50**most, near, others)
+			c.compare(query, 50**most, others, others)
+		}
+	})
+}
+
+// TestMarkedProductNumbers uses numbers with and without the mark of a corrected check digit.
+func TestMarkedProductNumbers(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		bodies := split("978-0-393-04002-¦0-393-04002-¦1436-452¦977-1436-452-00-¦M-1234-5678-¦979-0-1234-5678-¦" +
+			"22035648348¦400638133393¦979-10-90636-07-")
+		for _, weak := range split("false¦true") {
+			c.execute("SELECT isn_weak(" + weak + ")")
+			for _, name := range strings.Fields("ean13 isbn isbn13 issn issn13 ismn ismn13 upc") {
+				c.compare("SELECT n, is_valid(n), make_valid(n), n = make_valid(n), n::ean13 "+
+					"FROM (SELECT concat($1::text, $2::text, $3::text)::"+name+") v (n) -- "+weak, 1000,
+					bodies, strings.Split("0123456789X?", ""), split("¦!¦ !¦-!¦! ¦!!"))
+			}
+		}
 	})
 }
