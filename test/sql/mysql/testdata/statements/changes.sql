@@ -65,8 +65,8 @@ SET foreign_key_checks = 1
 «INSERT ¦ INSERT IGNORE ¦ REPLACE» INTO child VALUES (9, 99, NULL, NULL)
 INSERT INTO child VALUES (9, NULL, NULL, NULL)
 INSERT INTO child (id, p) SELECT 10, p FROM child WHERE id = 7
-INSERT INTO child (id) VALUES (7) ON DUPLICATE KEY UPDATE «id = 7 ¦ p = 79»
-UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 7
+INSERT INTO child (id) VALUES (7) ON DUPLICATE KEY UPDATE «p = 79 ¦ id = 70»
+UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 70
 SELECT * FROM child
 SET foreign_key_checks = 0
 CREATE TABLE parent (id INT PRIMARY KEY)
