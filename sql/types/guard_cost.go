@@ -98,6 +98,8 @@ var (
 	xmlTree  = cost{perByte: 5, items: xmlNodes, perItem: 384}
 	// lexemes is the cost of text search values, which are decoded into one structure per word.
 	lexemes = cost{perByte: 32}
+	// queryTree adds the stack for walking a tsquery, in which each operator, a byte 2, can add a level.
+	queryTree = cost{perByte: 32, items: countOf("\x02"), perItem: levelBytes}
 	// shapes is the cost of the values of postgis, and topology that of the graph of their edges.
 	shapes, topology = cost{perByte: 24}, cost{perByte: 96}
 	// shapeText is the cost of reading a geometry from text. A brace counts twice, because GeoJSON makes a map of it.
@@ -109,7 +111,7 @@ func JSONTreeBytes(text string) int64 { return jsonTree.of(String(text)) }
 
 // typeCosts are the costs of arguments that most functions decode before they use them.
 var typeCosts = map[OID]cost{
-	JSONOID: jsonTree, JSONBOID: jsonTree, XMLOID: xmlTree, TSVectorOID: lexemes, TSQueryOID: lexemes,
+	JSONOID: jsonTree, JSONBOID: jsonTree, XMLOID: xmlTree, TSVectorOID: lexemes, TSQueryOID: queryTree,
 	JSONPathOID: {perByte: 32}, NumericOID: {perByte: 8}, ByteaOID: {perByte: 5}, PathOID: {perByte: 8},
 	PolygonOID: {perByte: 8}, PgSnapshotOID: {perByte: 16}, TxidSnapshotOID: {perByte: 16},
 	HstoreOID: {perByte: 32}, LtreeOID: {perByte: 16}, LqueryOID: {perByte: 64}, LtxtqueryOID: {perByte: 64},

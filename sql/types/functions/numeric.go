@@ -226,10 +226,10 @@ func naturalLog(d *apd.Decimal, scale int32) *apd.Decimal {
 func numericLog(base, d *apd.Decimal) *apd.Decimal {
 	baseWeight, weight := types.LogarithmWeight(base), types.LogarithmWeight(d)
 	scale := limitScale(numericMinimumDigits-(weight-baseWeight), base, d)
-	// Both logarithms get 8 more significant digits than the result.
+	// Both logarithms get 8 more significant digits than the result. The divisor needs some even if that rounds to 0.
 	digits := scale + int32(weight-baseWeight) + 8
 	dividend := naturalLog(d, max(digits-int32(weight), 0))
-	return divide(dividend, naturalLog(base, max(digits-int32(baseWeight), 0)), scale)
+	return divide(dividend, naturalLog(base, max(max(digits, 8)-int32(baseWeight), 0)), scale)
 }
 
 func numericExp(d *apd.Decimal) (*apd.Decimal, error) {

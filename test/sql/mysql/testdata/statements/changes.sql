@@ -58,15 +58,15 @@ UPDATE parent SET id = 5 WHERE id = 1
 REPLACE INTO parent VALUES (4)
 SELECT * FROM child
 SET foreign_key_checks = 0
-INSERT INTO child VALUES (7, 77, NULL, NULL)
+INSERT INTO child VALUES (7, 77, NULL, NULL), (6, 66, 66, NULL)
 DELETE FROM parent WHERE id = 5
 DROP TABLE parent
 SET foreign_key_checks = 1
 «INSERT ¦ INSERT IGNORE ¦ REPLACE» INTO child VALUES (9, 99, NULL, NULL)
 INSERT INTO child VALUES (9, NULL, NULL, NULL)
 INSERT INTO child (id, p) SELECT 10, p FROM child WHERE id = 7
-INSERT INTO child (id) VALUES (7) ON DUPLICATE KEY UPDATE «p = 79 ¦ id = 70»
-UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 70
+INSERT INTO child (id) VALUES (6) ON DUPLICATE KEY UPDATE «p = 79 ¦ q = NULL»
+UPDATE child SET «p = 78 ¦ p = p ¦ p = NULL» WHERE id = 7
 SELECT * FROM child
 SET foreign_key_checks = 0
 CREATE TABLE parent (id INT PRIMARY KEY)
