@@ -322,6 +322,13 @@ func (t *T) isName() bool { return t.OID == NameOID || t.OID == Name.ArrayOID }
 // CollatedAs returns t with the collation of another type.
 func (t *T) CollatedAs(other *T) *T { return t.WithCollation(other.Collation, other.ExplicitCollation) }
 
+// UnknownCollatedAs returns the type of an untyped literal that has the collation of t.
+func UnknownCollatedAs(t *T) *T {
+	u := *Unknown
+	u.Collation, u.ExplicitCollation = t.Collation, t.ExplicitCollation
+	return &u
+}
+
 // CollatesLike reports whether the collations of two types define the same order.
 func (t *T) CollatesLike(u *T) bool {
 	return t.Collation == u.Collation || !t.Collation.IsLinguistic() && !u.Collation.IsLinguistic()

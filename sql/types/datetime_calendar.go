@@ -279,7 +279,7 @@ func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, locat
 // appendZoneName formats a time zone's abbreviation, or its offset if it has none.
 func appendZoneName(b []byte, style DateStyle, local int64, offset int, location *time.Location) []byte {
 	name, _ := ZoneAt(location, local-int64(offset)*1e6)
-	if name == "" || name[0] == '+' || name[0] == '-' {
+	if name == "" {
 		if style == PostgresDates {
 			b = append(b, ' ')
 		}

@@ -336,20 +336,12 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	case VectorOID, HalfvecOID, SparsevecOID:
 		s, err := t.VectorKind().Receive(string(b))
 		return String(s), err
-	case TSVectorOID:
-		v, err := textsearch.ReadVector(string(b))
+	case TSVectorOID, TSQueryOID, HstoreOID, CubeOID, LtreeOID, LqueryOID, LtxtqueryOID:
+		d, err := receiveStructure(t, string(b))
 		if err != nil {
 			return DNull, err
 		}
-		return TSVectorOf(v), nil
-	case TSQueryOID:
-		q, err := textsearch.ReadQuery(string(b))
-		if err != nil {
-			return DNull, err
-		}
-		return TSQueryOf(q), nil
-	case HstoreOID, CubeOID, LtreeOID, LqueryOID, LtxtqueryOID:
-		return receiveMemberType(t, string(b))
+		return d, validText(AppendText(nil, ctx, t, d)) // This checks the strings within it.
 	case GeometryOID, GeographyOID:
 		return receiveSpatial(ctx, t, b)
 	case ACLItemOID, QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
@@ -392,6 +384,19 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		ctx = nil
 	}
 	return parseBase(ctx, t, string(b))
+}
+
+// receiveStructure reads a value whose binary form may mix numbers and strings.
+func receiveStructure(t *T, b string) (Datum, error) {
+	switch t.OID {
+	case TSVectorOID:
+		v, err := textsearch.ReadVector(b)
+		return TSVectorOf(v), err
+	case TSQueryOID:
+		q, err := textsearch.ReadQuery(b)
+		return TSQueryOf(q), err
+	}
+	return receiveMemberType(t, b)
 }
 
 // acceptsInput reports whether a client may supply values of t in binary form.

@@ -2,7 +2,7 @@ package types
 
 import "testing"
 
-// TestMalformedBinary checks that truncated input and input with trailing bytes are rejected.
+// TestMalformedBinary checks that truncated input, trailing bytes and invalid strings are rejected.
 func TestMalformedBinary(t *testing.T) {
 	pair := &T{
 		OID: 100001, Name: "pair", SQLName: "pair", Family: TupleFamily, Typmod: -1,
@@ -23,6 +23,8 @@ func TestMalformedBinary(t *testing.T) {
 			"an array without its last length", texts,
 			"\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x19\x00\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00\x04abcd",
 		},
+		{"a lexeme that is not UTF-8", TSVector, "\x00\x00\x00\x01\xff\x00\x00\x00"},
+		{"a word that is not UTF-8", TSQuery, "\x00\x00\x00\x01\x01\x00\x00\xff\x00"},
 		{"an empty range with more behind it", span, "\x01x"},
 		{"a multirange of -1 ranges", spans, "\xff\xff\xff\xff"},
 	} {

@@ -54,14 +54,18 @@ func powerByLogarithm(a, b *apd.Decimal) (*apd.Decimal, error) {
 	const maxLogarithm = 2000 * 3
 	estimate, _ := binaryOf(logarithm(0), 64).Float64()
 	switch {
-	case estimate >= maxLogarithm:
+	case estimate > maxLogarithm+20: // The estimate has few digits.
 		return nil, numericOverflow()
 	case estimate <= -maxLogarithm:
 		return &apd.Decimal{Exponent: -numericMaxDisplayScale}, nil
 	}
 	weight := int64(estimate * log10E)
 	scale := min(max(numericMinSignificant-weight, scaleOf(a), scaleOf(b), 0), numericMaxDisplayScale)
-	result := ExponentialToScale(logarithm(max(scale+weight, 0)), scale)
+	exponent := logarithm(max(scale+weight, 0))
+	if exponent.Cmp(apd.New(maxLogarithm, 0)) >= 0 {
+		return nil, numericOverflow()
+	}
+	result := ExponentialToScale(exponent, scale)
 	result.Negative = a.Negative && !result.IsZero() && RoundNumeric(b, 0).Coeff.Bit(0) == 1
 	return result, nil
 }

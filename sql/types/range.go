@@ -135,7 +135,7 @@ func NewRange(t *T, lower, upper RangeBound) (*Range, error) {
 			return nil, err
 		}
 	}
-	if compareBoundValues(t.Subtype, lower, upper) >= 0 {
+	if compareBounds(t.Subtype, lower, upper) > 0 { // An infinite date has stayed inclusive.
 		return &Range{Empty: true}, nil
 	}
 	return &Range{Lower: lower, Upper: upper}, nil

@@ -120,6 +120,15 @@ func (b *binder) castTo(
 	if to.IsPolymorphic() || to.OID == types.AnyOID {
 		return s, true, nil
 	}
+	if retype := b.retypable[s]; retype != nil && context == types.ImplicitCast && to.OID != from.OID {
+		if to.OID == types.UnknownOID { // The function accepts any type.
+			return s, true, nil
+		}
+		if s, err = retype(to); err != nil {
+			return nil, false, err
+		}
+		return b.castTo(s, to, context, at)
+	}
 	isStoredAssignment := b.asWritten && context == types.AssignmentCast
 	switch x := s.(type) {
 	case *plan.Constant:
@@ -410,7 +419,7 @@ func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Positio
 
 // unify finds the common type of expressions and converts them to it.
 func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
-	ts := typesOfScalars(list)
+	ts := b.typesToResolve(list...)
 	t, err := b.resolution(ts...).UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))
@@ -483,11 +492,12 @@ func (b *binder) operator(
 func (b *binder) operatorIn(
 	schema, name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
 ) (*plan.Call, error) {
-	var lt *types.T
+	lt, rt := (*types.T)(nil), right.Type()
 	if left != nil {
-		lt = left.Type()
+		ts := b.typesToResolve(left, right)
+		lt, rt = ts[0], ts[1]
 	}
-	bound, err := b.resolveOperator(schema, name, lt, right.Type())
+	bound, err := b.resolveOperator(schema, name, lt, rt)
 	if code := pgerror.Code(err); code == pgerror.FeatureNotSupported || code == pgerror.InsufficientPrivilege {
 		return nil, err // PostgreSQL checks collations and privileges at execution, where it has no position.
 	} else if err != nil {

@@ -245,6 +245,10 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	if d.store != nil {
 		d.store.implyUnwritten(s)
 	}
+	if name, ok := d.trace.mergedName(s); ok {
+		d.text(types.QuoteIdentifier(name))
+		return
+	}
 	switch x := s.(type) {
 	case *plan.Constant:
 		d.constant(x, true)
@@ -317,10 +321,6 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.Let:
 		d.let(x)
 	case *plan.Coalesce:
-		if name, ok := d.trace.mergedName(x); ok {
-			d.text(types.QuoteIdentifier(name))
-			break
-		}
 		d.text("COALESCE(")
 		d.list(x.Arguments, true)
 		d.text(")")

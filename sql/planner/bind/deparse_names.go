@@ -99,7 +99,7 @@ func (p *queryPrinter) columnOf(s plan.Scalar) (string, bool) {
 		return p.binder.label(x.ID).column, !p.trace.isCall(x.ID)
 	case *plan.Constant:
 		return "tableoid", x.TableOIDOf != nil
-	case *plan.Coalesce:
+	case *plan.Coalesce, *plan.Cast:
 		return p.trace.mergedName(x)
 	}
 	return "", false
@@ -115,9 +115,9 @@ func (t *trace) nameOf(v *plan.Variable) (columnName, bool) {
 	return n, ok
 }
 
-// mergedName returns the name of x if it is a merged column of FULL JOIN … USING and its unqualified name is
+// mergedName returns the name of x if it is one of the merged columns and its unqualified name is
 // unambiguous throughout the query. t may be nil.
-func (t *trace) mergedName(x *plan.Coalesce) (string, bool) {
+func (t *trace) mergedName(x plan.Scalar) (string, bool) {
 	if t == nil {
 		return "", false
 	}

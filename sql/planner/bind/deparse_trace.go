@@ -31,8 +31,8 @@ type trace struct {
 	// items are the FROM items that have or need a name. owners maps columns to their FROM items.
 	items  map[parser.TableExpression]*relation
 	owners map[plan.ColumnID]*relation
-	// merged are the merged columns of FULL JOIN … USING.
-	merged map[*plan.Coalesce]mergedColumn
+	// merged are the columns of USING that are not just those of one side.
+	merged map[plan.Scalar]mergedColumn
 	// rows are the rows of each VALUES list, converted to the types of its columns.
 	rows map[*parser.Values][][]plan.Scalar
 	// positions maps the ORDER BY keys of set operations to column numbers, starting at 1.
@@ -88,7 +88,7 @@ type tracedRelation struct {
 func newTrace() *trace {
 	return &trace{
 		names: map[*plan.Variable]columnName{}, items: map[parser.TableExpression]*relation{},
-		owners: map[plan.ColumnID]*relation{}, merged: map[*plan.Coalesce]mergedColumn{},
+		owners: map[plan.ColumnID]*relation{}, merged: map[plan.Scalar]mergedColumn{},
 		rows: map[*parser.Values][][]plan.Scalar{}, positions: map[parser.Expression]int{},
 		scalars: map[parser.Expression]plan.Scalar{}, calls: map[plan.ColumnID]*parser.Call{},
 		subqueries: map[*plan.Subquery]*parser.Subquery{}, selects: map[*parser.Select]*tracedSelect{},

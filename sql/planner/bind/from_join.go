@@ -158,6 +158,19 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 	return all, nil
 }
 
+// asMergedColumn gives one side of USING exactly the common type t, but lets it keep its own collation.
+func (b *binder) asMergedColumn(side plan.Scalar, t *types.T) (plan.Scalar, error) {
+	if t.IsCollatable() {
+		t = b.castResult(side, t)
+	}
+	x, err := b.mustCoerce(side, t, types.ImplicitCast, parser.NoPosition)
+	if err != nil || (x.Type().Typmod == t.Typmod && x.Type().Domain == t.Domain) {
+		return x, err
+	}
+	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast) // It only drops a modifier or a domain.
+	return &plan.Cast{Input: x, Cast: cast, Implicit: true}, nil
+}
+
 // joinUsing returns the merged columns and the conditions of USING or NATURAL.
 func (b *binder) joinUsing(
 	inner *scope, e *parser.Join, kind plan.JoinKind, left, right []*relation,
@@ -212,11 +225,11 @@ func (b *binder) joinUsing(
 		}
 		on = append(on, equal)
 		lc, rc, t := a.list[0], a.list[1], a.t
-		if kind != plan.Full && !e.LooseCoercion && t.IsCollatable() { // The column keeps the collation of its side.
-			if lc, err = b.mustCoerce(l, b.castResult(l, t), types.ImplicitCast, parser.NoPosition); err != nil {
+		if kind != plan.Full && !e.LooseCoercion {
+			if lc, err = b.asMergedColumn(l, t); err != nil {
 				return nil, nil, err
 			}
-			if rc, err = b.mustCoerce(r, b.castResult(r, t), types.ImplicitCast, parser.NoPosition); err != nil {
+			if rc, err = b.asMergedColumn(r, t); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -225,17 +238,16 @@ func (b *binder) joinUsing(
 		case plan.Inner:
 			// Both sides are equal in an inner join, so take the merged column from the side that needs no cast. For
 			// example, joining integer 1 with numeric 1.0 then returns 1.0, as in PostgreSQL.
-			fits := func(x plan.Scalar) bool { return x.Type().OID == t.OID && x.Type().Typmod == t.Typmod }
-			if (lc != l || !fits(l)) && rc == r && fits(r) && !e.LooseCoercion {
+			if lc != l && rc == r && !e.LooseCoercion {
 				value = rc
 			}
 		case plan.Right:
 			value = rc
 		case plan.Full:
-			either := &plan.Coalesce{Arguments: []plan.Scalar{lc, rc}, T: t}
-			if value = either; b.trace != nil && !e.LooseCoercion {
-				b.trace.merged[either] = mergedColumn{e, name}
-			}
+			value = &plan.Coalesce{Arguments: []plan.Scalar{lc, rc}, T: t}
+		}
+		if b.trace != nil && !e.LooseCoercion && value != l && value != r {
+			b.trace.merged[value] = mergedColumn{e, name}
 		}
 		merged = append(merged, relationColumn{name: name, value: value})
 	}

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -495,9 +496,52 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
-		return nil, err
+	if isUnknown(x) {
+		return b.collateUntyped(x, e)
 	}
+	return b.withCollation(x, e)
+}
+
+// collateUntyped binds COLLATE on a literal or a parameter without a type. The result is a text, but its context can
+// still choose another type, as in PostgreSQL. Thus citext_column = 'a' COLLATE "C" compares two values of citext.
+func (b *binder) collateUntyped(x plan.Scalar, e *parser.Collate) (plan.Scalar, error) {
+	as := func(t *types.T) (plan.Scalar, error) {
+		typed, err := b.mustCoerce(x, t.WithCollation(nil, false), types.ImplicitCast, leftmost(e.Argument))
+		if err != nil || !t.IsCollatable() {
+			return typed, err
+		}
+		return b.withCollation(typed, e)
+	}
+	text, err := as(types.Text)
+	if b.retypable == nil {
+		b.retypable = map[plan.Scalar]func(*types.T) (plan.Scalar, error){}
+	}
+	b.retypable[text] = func(t *types.T) (plan.Scalar, error) {
+		if p, ok := x.(*plan.Parameter); ok && p.Literal == nil {
+			b.parameters[p.Index-1] = nil
+		}
+		return as(t)
+	}
+	return text, err
+}
+
+// typesToResolve returns the types of the operands of one operator, function or choice. A result of collateUntyped
+// counts as untyped if that can make a difference.
+func (b *binder) typesToResolve(operands ...plan.Scalar) []*types.T {
+	ts := typesOfScalars(operands)
+	isOtherString := func(t *types.T) bool { return t.IsCollatable() && t.OID != types.TextOID }
+	if b.retypable == nil || !slices.ContainsFunc(ts, isOtherString) {
+		return ts
+	}
+	for i, x := range operands {
+		if b.retypable[x] != nil {
+			ts[i] = types.UnknownCollatedAs(ts[i])
+		}
+	}
+	return ts
+}
+
+func (b *binder) withCollation(x plan.Scalar, e *parser.Collate) (plan.Scalar, error) {
 	t, err := b.collated(x.Type(), e.Names)
 	if err != nil {
 		return nil, b.positioned(err, e.Position)

@@ -294,6 +294,14 @@ func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types
 		if !strings.Contains(path, string(types.AppendJSONString([]byte{'$'}, name))) {
 			continue
 		}
+		if t.Family == types.FloatFamily && !value.Null { // Its text could have more digits, or depend on a setting.
+			cast, _ := types.FindCast(t, types.Numeric, types.ExplicitCast)
+			number, err := cast.Eval(ctx, value)
+			if err != nil {
+				return variables, err
+			}
+			t, value = types.Numeric, number
+		}
 		usedTypes, used = append(usedTypes, ts[i], t), append(used, pairs[i], value)
 		delete(variables.Datetimes, name)
 		if t.Category == 'D' && !value.Null && ts[i].OID == types.TextOID {

@@ -158,7 +158,7 @@ func TestDerivedCollations(t *testing.T) {
 			"(SELECT X AS k FROM kinds UNION ALL SELECT Y FROM kinds) s", "kinds, LATERAL (VALUES (X), (Y)) s (k)",
 		}
 		for _, kind := range []string{"INNER", "LEFT", "RIGHT", "FULL"} {
-			sources = append(sources, "(SELECT X AS k FROM kinds) a "+kind+" JOIN (SELECT Y AS k FROM kinds) b USING (k)")
+			sources = append(sources, "(SELECT X k FROM kinds) a "+kind+" JOIN (SELECT Y k FROM kinds) b USING (k)")
 		}
 		for _, value := range split("X || Y¦coalesce(X, Y)¦greatest(X, Y)¦nullif(X, Y || 'b')¦(ARRAY[X, Y])[1]¦" +
 			"CASE WHEN d = 'a' THEN X ELSE Y END¦(ARRAY[X, Y]::text[])[1]¦(ARRAY[X, Y]::name[])[1]¦" +
@@ -167,8 +167,8 @@ func TestDerivedCollations(t *testing.T) {
 		}
 		kinds := strings.Fields("d v c vc n")
 		for _, choice := range combinations("", 1000, [][]string{sources, kinds, kinds}) {
-			source := operands.ReplaceAllStringFunc(choice[0], strings.NewReplacer("X", choice[1], "Y", choice[2]).Replace)
-			c.compare("SELECT k < 'B' FROM "+source, 1)
+			replace := strings.NewReplacer("X", choice[1], "Y", choice[2]).Replace
+			c.compare("SELECT k < 'B' FROM "+operands.ReplaceAllStringFunc(choice[0], replace), 1)
 		}
 	})
 }
@@ -262,5 +262,45 @@ func TestRecollatedArrays(t *testing.T) {
 			c.compare("SELECT "+strings.ReplaceAll(choice[0], "§", array)+" FROM (SELECT $2::text[]) v (y)",
 				9, split("a¦B"), split("{A}¦{a}¦{B}"))
 		}
+	})
+}
+
+// TestMergedColumns joins each pair of related types with USING, and shows the type of the column in a new table.
+func TestMergedColumns(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.execute("CREATE DOMAIN positive AS int CHECK (VALUE > 0)")
+		numbers := split("int¦positive¦int8¦numeric(4,1)¦numeric(5,2)")
+		texts := split("text¦varchar(2)¦varchar(4)¦char(3)")
+		for _, family := range [][]string{numbers, texts} {
+			for _, choice := range combinations("", 100, [][]string{family, family, split("¦LEFT¦RIGHT¦FULL")}) {
+				c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS a, b, copied CASCADE; CREATE TABLE a AS SELECT '1'::%s AS k;
+					CREATE TABLE b AS SELECT '1'::%s AS k; CREATE VIEW v AS SELECT * FROM a NATURAL %s JOIN b;
+					CREATE TABLE copied AS TABLE v`, choice[0], choice[1], choice[2]))
+				c.compare(`SELECT format_type(atttypid, atttypmod), (TABLE v), pg_get_viewdef('v') FROM pg_attribute
+					WHERE attrelid = 'copied'::regclass AND attnum = 1 -- `+strings.Join(choice, " "), 1)
+			}
+		}
+	})
+}
+
+// TestCollatedLiterals lets each string type decide the type of a literal or a parameter that has COLLATE.
+func TestCollatedLiterals(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		uses := split("k = §¦§ <> k¦k < §¦k LIKE §¦k || §¦k IN (§, 'x')¦k BETWEEN § AND 'z'¦nullif(k, §)¦" +
+			"k IS DISTINCT FROM §¦CASE k WHEN § THEN 1 END¦pg_typeof(coalesce(k, §))¦greatest(k, §)¦strpos(k, §)¦" +
+			"concat(k, §)¦ARRAY[k] = ARRAY[k, §]¦array_position(ARRAY[k], §)¦(k, 1) = (§, 1)")
+		for _, name := range split("text¦varchar(5)¦char(5)¦name¦citext") {
+			c.execute("DROP TABLE IF EXISTS one; CREATE TABLE one (k " + name + "); INSERT INTO one VALUES ('Ab')")
+			for _, use := range uses {
+				query := func(value string) string {
+					return "SELECT " + strings.ReplaceAll(use, "§", value+` COLLATE "C"`) + " FROM one -- " + name
+				}
+				c.compare(query("$1"), 3, split("ab¦Ab ¦B"))
+				for _, literal := range split("'ab'¦'Ab '¦'B'") {
+					c.compare(query(literal), 1)
+				}
+			}
+		}
+		c.compare(`SELECT '{a}'::text[] < '{B}' COLLATE "C"`, 1)
 	})
 }

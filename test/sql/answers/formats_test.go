@@ -1,6 +1,7 @@
 package answers
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -198,6 +199,17 @@ func TestMarkedProductNumbers(t *testing.T) {
 					"FROM (SELECT concat($1::text, $2::text, $3::text)::"+name+") v (n) -- "+weak, 1000,
 					bodies, strings.Split("0123456789X?", ""), split("¦!¦ !¦-!¦! ¦!!"))
 			}
+		}
+	})
+}
+
+// TestDateStyles prints times in each style, in zones whose abbreviations are letters or numbers.
+func TestDateStyles(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		zones := split("UTC¦Europe/Berlin¦America/Sao_Paulo¦Asia/Colombo¦3¦-4.5¦<+04>-4¦EST5EDT")
+		for _, choice := range combinations("", 100, [][]string{split("ISO¦SQL¦Postgres¦German"), zones}) {
+			c.execute(fmt.Sprintf("SET DateStyle = %s; SET TimeZone = '%s'", choice[0], choice[1]))
+			c.compare("SELECT $1::timestamptz -- "+strings.Join(choice, " "), *most, values["timestamptz"])
 		}
 	})
 }

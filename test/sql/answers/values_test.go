@@ -80,7 +80,7 @@ var values = map[string][]string{
 	"int4range":      split("empty¦(,)¦[1,3)¦[3,5]¦(,2)¦[2,)¦[0,2147483647)"),
 	"int8range":      split("empty¦[1,3]¦(2,)"),
 	"numrange":       split("empty¦(,)¦[1,2)¦[1.0,2.00]¦(2,2.5]¦[2,2]¦[1,Infinity]¦[1,)"),
-	"daterange":      split("empty¦[2000-01-01,infinity]¦(-infinity,2000-02-29]"),
+	"daterange":      split("empty¦[2000-01-01,infinity]¦(-infinity,2000-02-29]¦[infinity,infinity]"),
 	"tsrange":        split("empty¦[2000-01-01,)"),
 	"tstzrange":      split("empty¦[2000-01-01,)"),
 	"int4multirange": split("{}¦{(,)}¦{[1,3)}¦{[1,2),[3,5)}¦{(,0),[5,)}"),
