@@ -26,6 +26,8 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	}
 	for i, t := range b.Args {
 		switch {
+		case t.OID == AnyOID && args[i].OID == UnknownOID && args[i].ExplicitCollation:
+			b.Args[i] = Text.CollatedAs(args[i])
 		case t.OID == AnyOID:
 			b.Args[i] = args[i]
 		case t.OID == RecordOID && args[i].Family == TupleFamily:

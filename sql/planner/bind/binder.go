@@ -42,8 +42,6 @@ type binder struct {
 	autoParameters []plan.AutoParameter
 	settings       []string
 	literals       map[plan.Literal]types.Datum // see plan.Plan.Literals
-	// retypable has the results of collateUntyped, each with a function that binds it again with another type.
-	retypable map[plan.Scalar]func(*types.T) (plan.Scalar, error)
 	// uncacheable is true if the plan must not be cached, for example because it contains the value of 'now' or uses a
 	// descriptor that this transaction has not committed.
 	uncacheable bool

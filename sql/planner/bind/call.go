@@ -329,7 +329,7 @@ func (b *binder) resolveAmong(
 		r = b.resolution(typesOfScalars(values)...)
 	}
 	resolve := func(candidates []*types.Overload) (*types.Bound, error) {
-		return r.ResolveAmong(candidates, written, b.typesToResolve(values...), e.ArgumentNames, e.Variadic)
+		return r.ResolveAmong(candidates, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
 	}
 	bound, err := resolve(functions)
 	if err != nil {

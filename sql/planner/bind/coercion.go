@@ -114,20 +114,14 @@ func (b *binder) castTo(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
 	from, to := s.Type(), to.OrCollation(b.Collation)
+	if isUnknown(s) && from.ExplicitCollation {
+		return b.castCollatedUnknown(s, to, context, at)
+	}
 	if sameType(from, to) {
 		return s, true, nil
 	}
 	if to.IsPolymorphic() || to.OID == types.AnyOID {
 		return s, true, nil
-	}
-	if retype := b.retypable[s]; retype != nil && context == types.ImplicitCast && to.OID != from.OID {
-		if to.OID == types.UnknownOID { // The function accepts any type.
-			return s, true, nil
-		}
-		if s, err = retype(to); err != nil {
-			return nil, false, err
-		}
-		return b.castTo(s, to, context, at)
 	}
 	isStoredAssignment := b.asWritten && context == types.AssignmentCast
 	switch x := s.(type) {
@@ -196,6 +190,41 @@ func (b *binder) castTo(
 	return b.fold(&plan.Cast{
 		Input: s, Cast: cast, Implicit: context != types.ExplicitCast, Position: b.at(at),
 	}), true, nil
+}
+
+// castCollatedUnknown is castTo for an untyped literal or parameter with a COLLATE clause, which is applied after the
+// cast. An implicit cast keeps that collation.
+func (b *binder) castCollatedUnknown(
+	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, bool, error) {
+	if to.IsPolymorphic() || to.OID == types.AnyOID || to.OID == types.UnknownOID {
+		to = types.Text
+	}
+	typed, ok, err := b.castTo(withUnknownType(s, types.Unknown), to.WithCollation(nil, false), context, at)
+	if !ok || err != nil || !to.IsCollatable() {
+		return typed, ok, err
+	}
+	collated := b.withCollation(typed, typed.Type().CollatedAs(s.Type()))
+	if context == types.ImplicitCast {
+		return collated, true, nil
+	}
+	return b.castTo(collated, to, context, at)
+}
+
+// withUnknownType returns a copy of an untyped literal or parameter with t, which is a form of the type unknown. It
+// returns nil for any other expression.
+func withUnknownType(s plan.Scalar, t *types.T) plan.Scalar {
+	switch x := s.(type) {
+	case *plan.Constant:
+		k := *x
+		k.T = t
+		return &k
+	case *plan.Parameter:
+		p := *x
+		p.T = t
+		return &p
+	}
+	return nil
 }
 
 // typeFields gives the untyped fields of a row the types that they are about to be cast to, and checks that the other
@@ -419,7 +448,7 @@ func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Positio
 
 // unify finds the common type of expressions and converts them to it.
 func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
-	ts := b.typesToResolve(list...)
+	ts := typesOfScalars(list)
 	t, err := b.resolution(ts...).UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))
@@ -492,12 +521,11 @@ func (b *binder) operator(
 func (b *binder) operatorIn(
 	schema, name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
 ) (*plan.Call, error) {
-	lt, rt := (*types.T)(nil), right.Type()
+	var lt *types.T
 	if left != nil {
-		ts := b.typesToResolve(left, right)
-		lt, rt = ts[0], ts[1]
+		lt = left.Type()
 	}
-	bound, err := b.resolveOperator(schema, name, lt, rt)
+	bound, err := b.resolveOperator(schema, name, lt, right.Type())
 	if code := pgerror.Code(err); code == pgerror.FeatureNotSupported || code == pgerror.InsufficientPrivilege {
 		return nil, err // PostgreSQL checks collations and privileges at execution, where it has no position.
 	} else if err != nil {

@@ -345,7 +345,10 @@ func (b *binder) inValues(
 		}
 	}
 	if _, ok := plan.RowConstructor(left); !ok && len(items) > 1 && alike {
-		ts := b.typesToResolve(append([]plan.Scalar{left}, items...)...)
+		ts := []*types.T{left.Type()}
+		for _, x := range items {
+			ts = append(ts, x.Type())
+		}
 		if t, err := types.UnifyTypes("IN", ts); err == nil && t.OID != types.RecordOID {
 			if r, err := b.inList(left, items, t, e, at); r != nil || err != nil {
 				return r, err

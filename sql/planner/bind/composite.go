@@ -122,7 +122,7 @@ func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 		// An untyped literal, as in ROW('1'), stays untyped so that a comparison or cast of the row can still give it a
 		// type. Until then, the row's type lists the field as text.
 		if fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}); isUnknown(v) {
-			fields[i].Type = types.Text
+			fields[i].Type = types.Text.CollatedAs(v.Type())
 		}
 	}
 	return &plan.RowOf{Fields: values, T: types.RecordOf(fields)}, nil

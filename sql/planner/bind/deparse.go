@@ -249,6 +249,12 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.text(types.QuoteIdentifier(name))
 		return
 	}
+	if _, isCast := s.(*plan.Cast); isCast {
+		if name, ok := d.trace.nameOf(s); ok {
+			d.text(d.printer.columnName(name))
+			return
+		}
+	}
 	switch x := s.(type) {
 	case *plan.Constant:
 		d.constant(x, true)

@@ -91,23 +91,24 @@ func (p *queryPrinter) columnName(n columnName) string {
 
 // columnOf returns the column name that an expression is printed as, and false if it is not printed as a column.
 func (p *queryPrinter) columnOf(s plan.Scalar) (string, bool) {
+	if name, ok := p.trace.mergedName(s); ok {
+		return name, true
+	}
+	if n, ok := p.trace.nameOf(s); ok {
+		return n.column, true
+	}
 	switch x := s.(type) {
 	case *plan.Variable:
-		if n, ok := p.trace.nameOf(x); ok {
-			return n.column, true
-		}
 		return p.binder.label(x.ID).column, !p.trace.isCall(x.ID)
 	case *plan.Constant:
 		return "tableoid", x.TableOIDOf != nil
-	case *plan.Coalesce, *plan.Cast:
-		return p.trace.mergedName(x)
 	}
 	return "", false
 }
 
 // nameOf returns the name to print for a column that the query refers to through the alias of a join, such as j.x in
 // FROM (a JOIN b ON …) AS j. It returns false for any other column. t may be nil.
-func (t *trace) nameOf(v *plan.Variable) (columnName, bool) {
+func (t *trace) nameOf(v plan.Scalar) (columnName, bool) {
 	if t == nil {
 		return columnName{}, false
 	}
@@ -115,8 +116,8 @@ func (t *trace) nameOf(v *plan.Variable) (columnName, bool) {
 	return n, ok
 }
 
-// mergedName returns the name of x if it is one of the merged columns and its unqualified name is
-// unambiguous throughout the query. t may be nil.
+// mergedName returns the name of x if it is one of the merged columns and its unqualified name is unambiguous
+// throughout the query. t may be nil.
 func (t *trace) mergedName(x plan.Scalar) (string, bool) {
 	if t == nil {
 		return "", false

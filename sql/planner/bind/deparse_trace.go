@@ -27,7 +27,7 @@ type trace struct {
 	sets            map[plan.ColumnID]plan.SetItem
 	relations       map[parser.TableExpression]tracedRelation
 	// names are the names of the column references that go through the alias of a join.
-	names map[*plan.Variable]columnName
+	names map[plan.Scalar]columnName
 	// items are the FROM items that have or need a name. owners maps columns to their FROM items.
 	items  map[parser.TableExpression]*relation
 	owners map[plan.ColumnID]*relation
@@ -87,7 +87,7 @@ type tracedRelation struct {
 
 func newTrace() *trace {
 	return &trace{
-		names: map[*plan.Variable]columnName{}, items: map[parser.TableExpression]*relation{},
+		names: map[plan.Scalar]columnName{}, items: map[parser.TableExpression]*relation{},
 		owners: map[plan.ColumnID]*relation{}, merged: map[plan.Scalar]mergedColumn{},
 		rows: map[*parser.Values][][]plan.Scalar{}, positions: map[parser.Expression]int{},
 		scalars: map[parser.Expression]plan.Scalar{}, calls: map[plan.ColumnID]*parser.Call{},

@@ -158,17 +158,23 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 	return all, nil
 }
 
-// asMergedColumn gives one side of USING exactly the common type t, but lets it keep its own collation.
+// asMergedColumn gives one side of USING the common type t, but lets it keep its own collation.
 func (b *binder) asMergedColumn(side plan.Scalar, t *types.T) (plan.Scalar, error) {
 	if t.IsCollatable() {
 		t = b.castResult(side, t)
 	}
 	x, err := b.mustCoerce(side, t, types.ImplicitCast, parser.NoPosition)
-	if err != nil || (x.Type().Typmod == t.Typmod && x.Type().Domain == t.Domain) {
+	// A modifier or a domain of one side matters only to a table that is created from the result. Elsewhere, a cast
+	// that drops it would hide the column from its indexes.
+	if err != nil || hasExactly(x, t) || !b.c.Definition || b.trace != nil {
 		return x, err
 	}
-	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast) // It only drops a modifier or a domain.
+	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)
 	return &plan.Cast{Input: x, Cast: cast, Implicit: true}, nil
+}
+
+func hasExactly(x plan.Scalar, t *types.T) bool {
+	return x.Type().OID == t.OID && x.Type().Typmod == t.Typmod && x.Type().Domain == t.Domain
 }
 
 // joinUsing returns the merged columns and the conditions of USING or NATURAL.
@@ -238,7 +244,7 @@ func (b *binder) joinUsing(
 		case plan.Inner:
 			// Both sides are equal in an inner join, so take the merged column from the side that needs no cast. For
 			// example, joining integer 1 with numeric 1.0 then returns 1.0, as in PostgreSQL.
-			if lc != l && rc == r && !e.LooseCoercion {
+			if !hasExactly(l, t) && hasExactly(r, t) && !e.LooseCoercion {
 				value = rc
 			}
 		case plan.Right:

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -496,64 +495,36 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	t := x.Type()
 	if isUnknown(x) {
-		return b.collateUntyped(x, e)
+		t = types.Text
 	}
-	return b.withCollation(x, e)
-}
-
-// collateUntyped binds COLLATE on a literal or a parameter without a type. The result is a text, but its context can
-// still choose another type, as in PostgreSQL. Thus citext_column = 'a' COLLATE "C" compares two values of citext.
-func (b *binder) collateUntyped(x plan.Scalar, e *parser.Collate) (plan.Scalar, error) {
-	as := func(t *types.T) (plan.Scalar, error) {
-		typed, err := b.mustCoerce(x, t.WithCollation(nil, false), types.ImplicitCast, leftmost(e.Argument))
-		if err != nil || !t.IsCollatable() {
-			return typed, err
-		}
-		return b.withCollation(typed, e)
-	}
-	text, err := as(types.Text)
-	if b.retypable == nil {
-		b.retypable = map[plan.Scalar]func(*types.T) (plan.Scalar, error){}
-	}
-	b.retypable[text] = func(t *types.T) (plan.Scalar, error) {
-		if p, ok := x.(*plan.Parameter); ok && p.Literal == nil {
-			b.parameters[p.Index-1] = nil
-		}
-		return as(t)
-	}
-	return text, err
-}
-
-// typesToResolve returns the types of the operands of one operator, function or choice. A result of collateUntyped
-// counts as untyped if that can make a difference.
-func (b *binder) typesToResolve(operands ...plan.Scalar) []*types.T {
-	ts := typesOfScalars(operands)
-	isOtherString := func(t *types.T) bool { return t.IsCollatable() && t.OID != types.TextOID }
-	if b.retypable == nil || !slices.ContainsFunc(ts, isOtherString) {
-		return ts
-	}
-	for i, x := range operands {
-		if b.retypable[x] != nil {
-			ts[i] = types.UnknownCollatedAs(ts[i])
-		}
-	}
-	return ts
-}
-
-func (b *binder) withCollation(x plan.Scalar, e *parser.Collate) (plan.Scalar, error) {
-	t, err := b.collated(x.Type(), e.Names)
-	if err != nil {
+	if t, err = b.collated(t, e.Names); err != nil {
 		return nil, b.positioned(err, e.Position)
 	}
 	t = t.WithCollation(t.Collation, true)
+	if !isUnknown(x) {
+		return b.withCollation(x, t), nil
+	}
+	// The context still decides the type, so that citext_column = 'a' COLLATE "C" compares two values of citext.
+	if untyped := withUnknownType(x, types.UnknownCollatedAs(t)); untyped != nil {
+		return untyped, nil
+	}
+	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
+		return nil, err
+	}
+	return b.withCollation(x, t), nil
+}
+
+// withCollation applies a COLLATE clause to x, whose type thereby becomes t.
+func (b *binder) withCollation(x plan.Scalar, t *types.T) plan.Scalar {
 	if v, ok := x.(*plan.Variable); ok && !b.asWritten && !b.keepsForm && !b.c.Definition && t.CollatesLike(v.T) {
 		// The COLLATE clause does not change how the column sorts, so return the column itself without a cast. That
 		// keeps its indexes usable.
-		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil
+		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)
-	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true}), nil
+	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true})
 }
 
 func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {

@@ -275,8 +275,9 @@ func TestMergedColumns(t *testing.T) {
 			for _, choice := range combinations("", 100, [][]string{family, family, split("¦LEFT¦RIGHT¦FULL")}) {
 				c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS a, b, copied CASCADE; CREATE TABLE a AS SELECT '1'::%s AS k;
 					CREATE TABLE b AS SELECT '1'::%s AS k; CREATE VIEW v AS SELECT * FROM a NATURAL %s JOIN b;
-					CREATE TABLE copied AS TABLE v`, choice[0], choice[1], choice[2]))
-				c.compare(`SELECT format_type(atttypid, atttypmod), (TABLE v), pg_get_viewdef('v') FROM pg_attribute
+					CREATE VIEW aliased AS SELECT * FROM (a NATURAL %[3]s JOIN b) j;
+					CREATE TABLE copied AS SELECT * FROM a NATURAL %[3]s JOIN b`, choice[0], choice[1], choice[2]))
+				c.compare(`SELECT format_type(atttypid, atttypmod), (TABLE v), (TABLE aliased) FROM pg_attribute
 					WHERE attrelid = 'copied'::regclass AND attnum = 1 -- `+strings.Join(choice, " "), 1)
 			}
 		}
@@ -288,7 +289,13 @@ func TestCollatedLiterals(t *testing.T) {
 	inLocales(t, locales[:1], func(c *comparison, _ bool) {
 		uses := split("k = §¦§ <> k¦k < §¦k LIKE §¦k || §¦k IN (§, 'x')¦k BETWEEN § AND 'z'¦nullif(k, §)¦" +
 			"k IS DISTINCT FROM §¦CASE k WHEN § THEN 1 END¦pg_typeof(coalesce(k, §))¦greatest(k, §)¦strpos(k, §)¦" +
-			"concat(k, §)¦ARRAY[k] = ARRAY[k, §]¦array_position(ARRAY[k], §)¦(k, 1) = (§, 1)")
+			"concat(k, §)¦ARRAY[k] = ARRAY[k, §]¦array_position(ARRAY[k], §)¦(k, 1) = (§, 1)¦k = (§)::text¦" +
+			"k = coalesce(§, 'x')¦CASE § WHEN k THEN 1 END¦§ = ANY (ARRAY[k])¦§ IN (SELECT k)¦k IN (§, §)¦" +
+			"(SELECT count(*) FROM (SELECT k UNION SELECT §) s)¦(SELECT x < 'a' FROM (SELECT §) s (x))¦§ < 'a'¦" +
+			"(SELECT x < 'a' FROM (VALUES (§)) s (x))¦lower(§) < 'B'¦(ARRAY[§])[1] < 'a'¦ROW(§) < ROW('a'::text)¦" +
+			"(SELECT max(§) < 'a')¦collation for (§)¦§ BETWEEN 'a' AND 'c'¦§ IN ('a', 'b')¦(§)::varchar(1) < 'a'")
+		c.execute(`CREATE FUNCTION through_view(query text, OUT r text) LANGUAGE plpgsql AS $$ BEGIN
+			EXECUTE 'CREATE VIEW v (r) AS ' || query; EXECUTE 'SELECT r FROM v' INTO r; DROP VIEW v; END $$`)
 		for _, name := range split("text¦varchar(5)¦char(5)¦name¦citext") {
 			c.execute("DROP TABLE IF EXISTS one; CREATE TABLE one (k " + name + "); INSERT INTO one VALUES ('Ab')")
 			for _, use := range uses {
@@ -298,6 +305,7 @@ func TestCollatedLiterals(t *testing.T) {
 				c.compare(query("$1"), 3, split("ab¦Ab ¦B"))
 				for _, literal := range split("'ab'¦'Ab '¦'B'") {
 					c.compare(query(literal), 1)
+					c.compare("SELECT through_view($1)", 1, []string{query(literal)})
 				}
 			}
 		}
