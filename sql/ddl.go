@@ -345,7 +345,7 @@ func (tx *transaction) refuseIndexesInUse(
 	ctx context.Context, plans []*plan.Plan, what string, names ...parser.TableName,
 ) error {
 	for _, n := range names {
-		name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+		name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name, MySQL: n.MySQL}
 		t, ix, err := tx.catalog.Unlocked().Index(ctx, name)
 		if err != nil {
 			return err

@@ -27,6 +27,8 @@ type prepared struct {
 	declared   []*types.T // the parameter types that the client gave
 	parameters []*types.T
 	columns    []plan.ResultColumn // nil if the statement returns no rows
+	// searchPath is the only search path under which EXECUTE may run the statement, or nil if any will do.
+	searchPath *[]string
 	// described is set once parameters and columns are known.
 	described bool
 	// isDDL is set once the statement has run as a schema change.
@@ -283,6 +285,9 @@ func (ps *preparedStatements) runPrepare(ctx context.Context, p *prepared, n *pa
 		name: n.Name, text: p.text, syntax: p.syntax,
 		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},
 	}
+	if n.KeepsSearchPath {
+		q.searchPath = new(s.settings.current.SearchPath)
+	}
 	for _, name := range n.Types {
 		t, err := s.resolveType(ctx, name)
 		if err != nil {
@@ -324,6 +329,10 @@ func (ps *preparedStatements) bindExecute(ctx context.Context, n *parser.Execute
 	}
 	if p.statement.AST == nil || !p.planned() {
 		return nil, nil, pgerror.Unsupported("EXECUTE of this statement")
+	}
+	if p.searchPath != nil && !slices.Equal(*p.searchPath, ps.session.settings.current.SearchPath) {
+		return nil, nil, pgerror.Unsupported("EXECUTE in another database than that of the PREPARE").
+			WithHint("Return to that database with USE, or prepare the statement again.")
 	}
 	if len(n.Arguments) != len(p.parameters) {
 		return nil, nil, pgerror.Newf(pgerror.Syntax,

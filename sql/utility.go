@@ -119,7 +119,7 @@ func (s *Session) resolveRelation(
 	if err := s.requireSchema(ctx, n.Schema); err != nil {
 		return nil, err
 	}
-	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name, MySQL: n.MySQL}
 	r, err := lookUp(ctx, name)
 	if err != nil {
 		return nil, err

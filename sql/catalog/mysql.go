@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -95,4 +96,33 @@ func (c *Column) MySQLType() *mysqltypes.ColumnType {
 		return &c.Dialect.Type
 	}
 	return mysqltypes.ColumnTypeOf(c.Type)
+}
+
+// schemasInMySQL is schemasFor for a name that has MySQL set. A temporary table without a Home belongs to whichever
+// schemas are in the search path.
+func (x *Transaction) schemasInMySQL(ctx context.Context, name Name) ([]*Schema, error) {
+	name.MySQL = false
+	schemas, err := x.schemasFor(ctx, name)
+	own := x.schemaNamed(x.databaseID(), TemporarySchemaAlias)
+	if err != nil || own == nil {
+		return schemas, err
+	}
+	t, ok := x.peek(x.named(nameKey{own.ID, relationNames, name.Object})).(*Table)
+	if !ok {
+		return schemas, nil
+	}
+	path, err := x.SearchPath(ctx)
+	if err != nil {
+		return nil, err
+	}
+	isHome := func(s *Schema) bool { return s.Name == t.Home || (t.Home == "" && slices.Contains(path, s)) }
+	switch {
+	case t.Name != name.Object || !slices.ContainsFunc(schemas, isHome): // The name can be that of an index of t.
+		if name.Schema == "" {
+			schemas = slices.DeleteFunc(slices.Clone(schemas), (*Schema).IsTemporary)
+		}
+	case name.Schema != "" && !schemas[0].Virtual:
+		schemas = []*Schema{own}
+	}
+	return schemas, nil
 }

@@ -419,6 +419,9 @@ search:
 
 // schemasFor returns the schemas in which a name is looked up, in order.
 func (x *Transaction) schemasFor(ctx context.Context, name Name) ([]*Schema, error) {
+	if name.MySQL && x.names.Temporary != "" {
+		return x.schemasInMySQL(ctx, name)
+	}
 	if name.Schema == "" {
 		return x.SearchPath(ctx)
 	}

@@ -8,7 +8,12 @@ import (
 )
 
 // Name is a relation's name as it was written. Schema and Database may be empty.
-type Name struct{ Database, Schema, Object string }
+type Name struct {
+	Database, Schema, Object string
+	// MySQL is set for a name that was written in MySQL's dialect. A temporary table then hides the relation of its
+	// Table.Home, even if the name is qualified, and is not visible from other schemas.
+	MySQL bool
+}
 
 // String returns the name as PostgreSQL's error messages show it.
 func (n Name) String() string {

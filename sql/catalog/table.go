@@ -355,6 +355,8 @@ type Table struct {
 	NextColumn   ColumnID           `json:"nextColumn"`
 	NextIndex    IndexID            `json:"nextIndex"`
 	OnCommit     OnCommit           `json:"onCommit,omitempty"`
+	// Home is the name of the schema for which MySQL's dialect has created a temporary table, and otherwise "".
+	Home string `json:"home,omitempty"`
 	// UnresolvedKeys are the foreign keys of MySQL's dialect that wait for their referenced tables.
 	UnresolvedKeys []UnresolvedForeignKey `json:"awaited,omitempty"`
 	// OptionalKeys names the foreign keys that a dump has yet to add, and that then get ChecksOptional. The slice is

@@ -257,7 +257,9 @@ type Call struct {
 	// SQLSyntax is set if the call was written in a special syntax, such as EXTRACT(… FROM …).
 	SQLSyntax bool
 	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
-	BuiltIn       bool
+	BuiltIn bool
+	// PrefersStored is set if a function of MySQL's dialect hides the built-in functions of the same name.
+	PrefersStored bool
 	LooseCoercion bool
 	// JSON is set if the call stands for an SQL/JSON construct. types.SQLJSONPrefix describes its arguments.
 	JSON *JSONClauses

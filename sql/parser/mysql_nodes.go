@@ -15,13 +15,14 @@ package parser
 //
 // The other MySQL-only fields each select one behavior, and are described where they are declared:
 //
-//	queries  Select.AnyValues, Target.Label, OrderItem.EnumOrder, TableReference.Hints, Binary.Signed, IsNonZero
+//	queries  Select.AnyValues, Target.Label, OrderItem.EnumOrder, TableReference.Hints, Binary.Signed, IsNonZero,
+//	         Call.PrefersStored, TableName.MySQL
 //	writes   Insert.IgnoreErrors and Recomputed, OnConflict.InOrder and Replace, Update.Joined, Delete.Targets
 //	DDL      ColumnDefinition.Declared and AutoIncrement, Constraint.ObeysForeignKeyChecks and Written,
 //	         CreateFunction.MySQL, CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns and
 //	         Source, Drop.KeepDependentViews, Rename.ViewsKeepNames, AlterCommand.NarrowIndexes, and the subcommands
 //	         from ModifyColumn to RestartAutoIncrement
-//	session  Statement.Notices and Diagnostic, Prepare.Replace
+//	session  Statement.Notices and Diagnostic, Prepare.Replace and KeepsSearchPath
 
 // DDLBatch is a list of DDL statements that the client wrote as one statement, and that therefore has one command tag.
 // It runs in a transaction of its own, and an open transaction is committed first.

@@ -77,6 +77,8 @@ type TableName struct {
 	Schema   string
 	Name     string
 	Only     bool // ONLY name
+	// MySQL is set if a temporary table counts as part of the database for which it was created; see catalog.Name.
+	MySQL bool
 }
 
 // Alias is a table alias with optional column aliases.
@@ -174,6 +176,8 @@ type Prepare struct {
 	Query Node
 	// Replace allows the statement to replace a prepared statement of the same name.
 	Replace bool
+	// KeepsSearchPath is set if the statement must not follow a later change of the search path.
+	KeepsSearchPath bool
 }
 
 // Execute is EXECUTE.

@@ -353,7 +353,7 @@ func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) err
 		column.Default = ""
 		return nil
 	}
-	text, err := a.env.bindDefault(ctx, a.table, column, c.Default)
+	text, err := a.env.bindDefault(ctx, a.table, column, convertedDefault(column, c))
 	column.Default = text
 	return err
 }

@@ -13,7 +13,7 @@ import (
 )
 
 func nameOf(t parser.TableName) catalog.Name {
-	return catalog.Name{Database: t.Database, Schema: t.Schema, Object: t.Name}
+	return catalog.Name{Database: t.Database, Schema: t.Schema, Object: t.Name, MySQL: t.MySQL}
 }
 
 // display returns a relation's name as messages show it.
@@ -201,7 +201,7 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 func (env *Env) relationSchema(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
 	own := name.Schema == catalog.TemporarySchemaAlias ||
 		name.Schema != "" && name.Schema == env.catalog.Names().Temporary
-	if temporary && name.Schema != "" && !own {
+	if temporary && name.Schema != "" && !own && !name.MySQL {
 		return nil, env.report.at(
 			pgerror.New(pgerror.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema"),
 			name.Position)

@@ -77,12 +77,25 @@ func takeDialectParameter(options *[]parser.Option) *parser.Option {
 
 // runBatch runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
 // resolves the foreign keys and views that were waiting for a table.
-func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (string, error) {
+func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (_ string, err error) {
 	env.tx.autoCommit = env.tx.autoCommit && len(s.List) == 1
 	tag := s.Tag
 	for _, n := range s.List {
 		creation, creates := n.(*parser.CreateTable)
-		existed := false
+		existed, home := false, ""
+		switch drop, drops := n.(*parser.Drop); {
+		case s.Temporary && drops:
+			n, err = env.onlyTemporary(ctx, drop)
+		case drops && drop.Kind == parser.ObjectView: // A temporary table does not hide a view from DROP VIEW.
+			defer env.withoutTemporary()()
+		case drops && drop.Kind == parser.ObjectFunction:
+			n, err = env.qualifyFunction(ctx, drop)
+		case s.Temporary && creates:
+			home, err = env.homeOf(ctx, creation.Name)
+		}
+		if err != nil {
+			return "", err
+		}
 		if creates && creation.IfNotExists {
 			schema, err := env.relationSchema(ctx, creation.Name, creation.Temporary)
 			if err != nil {
@@ -100,8 +113,29 @@ func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (string, error
 			tag = own
 		}
 		env.tx.kv.Step()
+		if creates && !s.Temporary { // The rest of the list concerns the new table, even if a temporary one hides it.
+			defer env.withoutTemporary()()
+		} else if creates {
+			if err := env.setHome(ctx, creation.Name.Name, home); err != nil {
+				return "", err
+			}
+		}
 	}
 	return tag, env.resolveDangling(ctx)
+}
+
+// qualifyFunction qualifies the name in DROP FUNCTION if it is that of a stored function, which a built-in function
+// would otherwise hide.
+func (env *Env) qualifyFunction(ctx context.Context, s *parser.Drop) (*parser.Drop, error) {
+	found, err := env.catalog.Functions(ctx, nameOf(s.Objects[0].Name))
+	i := slices.IndexFunc(found, func(f *catalog.Function) bool { return f.MySQL })
+	if err != nil || i < 0 {
+		return s, err
+	}
+	drop := *s
+	drop.Objects = slices.Clone(s.Objects)
+	drop.Objects[0].Name.Schema = env.objects.schemaName(found[i].Schema)
+	return &drop, nil
 }
 
 // recordUnresolvedKey records a foreign key whose referenced table does not exist, if foreign_key_checks is off. It

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -401,4 +402,14 @@ func setDialectDefault(column *catalog.Column, d *parser.ColumnDefinition) {
 		changed.Default = d.Declared.Default
 	}
 	column.Dialect = &changed
+}
+
+// convertedDefault returns the expression of SET DEFAULT. In MySQL's dialect, it adds the conversion that the parser
+// could not choose without the column's type.
+func convertedDefault(column *catalog.Column, c *parser.AlterCommand) parser.Expression {
+	_, isLiteral := c.Default.(*parser.Constant)
+	if c.Column == nil || isLiteral || column.Dialect == nil || column.Dialect.Type.Name == "" {
+		return c.Default
+	}
+	return mysql.Converted(c.Default, &column.Dialect.Type)
 }

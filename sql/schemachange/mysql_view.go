@@ -277,7 +277,8 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 			path = append(path, read.Schema)
 		}
 	}
-	defer env.withSearchPath(append(path, "pg_temp"))()
+	defer env.withSearchPath(path)()
+	defer env.withoutTemporary()()
 	v, err := env.bindIfPossible(ctx, statement)
 	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) {
 		return nil, err

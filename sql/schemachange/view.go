@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
@@ -21,6 +22,9 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	temporary, err := env.objects.readsTemporary(ctx, v.Query)
 	if err != nil {
 		return err
+	}
+	if temporary && s.Name.MySQL {
+		return mysqltypes.Error(1352, pgerror.FeatureNotSupported, "View's SELECT refers to a temporary table")
 	}
 	if temporary && !s.Temporary && s.Name.Schema == "" {
 		env.report.notice(pgerror.SuccessfulCompletion, "%s %q will be a temporary %[1]s",

@@ -92,7 +92,7 @@ func List(ctx context.Context, x *catalog.Transaction, printer Printer, wanted *
 	case "tables":
 		return tables(ctx, x, wanted)
 	}
-	name := catalog.Name{Schema: wanted.Table.Schema, Object: wanted.Table.Name}
+	name := catalog.Name{Schema: wanted.Table.Schema, Object: wanted.Table.Name, MySQL: true}
 	r, err := x.Relation(ctx, name)
 	if err != nil || r == nil {
 		return nil, cmp.Or(err, error(catalog.UndefinedTable(name)))

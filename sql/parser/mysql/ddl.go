@@ -90,7 +90,7 @@ func renames(from, to parser.TableName) (list []parser.Node) {
 		list = append(list, &parser.SetSchema{
 			ObjectName: parser.ObjectName{Name: from}, Schema: to.Schema, ViewsKeepNames: true,
 		})
-		from.Schema = to.Schema
+		from.Schema, from.MySQL = to.Schema, false // A temporary table there must not hide the one that has moved.
 	}
 	if to.Name != from.Name || len(list) == 0 {
 		list = append(list, &parser.Rename{
@@ -112,9 +112,6 @@ func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
 	}
 	if x.TemporaryKeyword == ast.TemporaryNone {
 		return ddlBatch("DROP TABLE", out)
-	}
-	for i := range out.Objects {
-		out.Objects[i].Name.Schema = "pg_temp"
 	}
 	return &parser.DDLBatch{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
 }

@@ -183,7 +183,7 @@ func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *type
 		})
 	case o.Tp == ast.ColumnOptionGenerated:
 		c.Declared.Generated = formatNode(o.Expr)
-		add(parser.Generated, t.generation(c.Name, generatedColumn{o.Expr, storage}))
+		add(parser.Generated, t.generation(c.Name, generatedColumn{o.Expr, &c.Declared.Type, storage}))
 	case o.Tp == ast.ColumnOptionColumnFormat, o.Tp == ast.ColumnOptionStorage:
 		t.notice("%s has no effect", formatNode(o))
 	default:
@@ -193,13 +193,14 @@ func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *type
 
 type generatedColumn struct {
 	expression ast.ExprNode
+	declared   *mysqltypes.ColumnType
 	storage    *types.T
 }
 
 // generation lowers the expression of a generated column.
 func (t *tableDefinition) generation(column string, g generatedColumn) parser.Expression {
 	t.lowering.generated = t.generated
-	e := converted(t.expression(g.expression), g.storage)
+	e := Converted(t.expression(g.expression), g.declared)
 	t.lowering.generated, t.generated[column] = nil, g
 	return e
 }
@@ -211,7 +212,7 @@ func (l *lowering) inline(g generatedColumn) parser.Expression {
 	if l.inlined++; l.inlined > most {
 		l.fail(tooComplex())
 	}
-	return castTo(g.storage, converted(l.expression(g.expression), g.storage))
+	return castTo(g.storage, Converted(l.expression(g.expression), g.declared))
 }
 
 // isDefault reports whether e, which the grammar parsed as a column's CHECK (e), was written as DEFAULT (e). The method
@@ -236,17 +237,23 @@ func formatNode(n interface {
 	return b.String()
 }
 
-// converted wraps e in the MySQL conversion function for the class of the type to, for example as_decimal for an
-// integer type. An ordinary assignment cast can then convert the result to that exact type.
-func converted(e parser.Expression, to *types.T) parser.Expression {
-	class := mysqltypes.ClassOf(to)
-	switch class {
-	case mysqltypes.Integer:
-		class = mysqltypes.Decimal
-	case mysqltypes.JSON:
+// Converted wraps e, a default or a generation expression, in the function that converts a value for a column of the
+// type t. An ordinary assignment cast can then convert the result to the exact storage type.
+func Converted(e parser.Expression, t *mysqltypes.ColumnType) parser.Expression {
+	class := mysqltypes.ClassOf(t.Storage())
+	switch {
+	case t.IsYear():
+		return call("stored_year", e.At(), e)
+	case class == mysqltypes.Integer || t.IsUnsignedInteger():
+		return call("stored_integer", e.At(), e)
+	case class == mysqltypes.String:
+		return call("stored_char", e.At(), e)
+	case class == mysqltypes.Binary:
+		return call("stored_binary", e.At(), e)
+	case class == mysqltypes.JSON:
 		return call("as_json", e.At(), e)
-	case mysqltypes.Bits:
-		return castTo(to, call("as_signed", e.At(), e))
+	case class == mysqltypes.Bits:
+		return castTo(t.Storage(), call("stored_bits", e.At(), e))
 	}
 	return call(strings.TrimPrefix(class.Converter(), mysqltypes.Prefix), e.At(), e)
 }
@@ -261,7 +268,7 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 		if f, ok := written.(*ast.FuncCallExpr); ok && f.FnName.L == ast.CurrentTimestamp {
 			c.Declared.Default = strings.TrimSuffix(formatNode(written), "()")
 		}
-		return converted(e, storage)
+		return Converted(e, &c.Declared.Type)
 	case value.Null:
 		return null
 	}

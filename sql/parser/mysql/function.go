@@ -61,7 +61,9 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	case function == mysqltypes.DeclaredFunction:
 		return l.declaredCall(x)
 	case x.Schema.O != "" || !isSpecial && !isBuiltIn(function) && function != ast.JSONMemberOf:
-		return &parser.Call{Position: at, Names: qualified(x.Schema, x.FnName), Arguments: l.expressions(x.Args)}
+		return &parser.Call{
+			Position: at, Names: qualified(x.Schema, x.FnName), Arguments: l.expressions(x.Args), PrefersStored: true,
+		}
 	case isSpecial && n >= bounds[0] && n <= bounds[1]:
 		return l.specialFunction(function, at, x.Args)
 	case !isSpecial && takes:

@@ -340,7 +340,7 @@ func (l *lowering) tableName(t *ast.TableName) parser.TableName {
 	l.refuseIf(len(t.PartitionNames) > 0, "PARTITION")
 	l.refuseIf(t.TableSample != nil, "TABLESAMPLE")
 	l.refuseIf(t.AsOf != nil, "AS OF TIMESTAMP")
-	return parser.TableName{Position: parser.NoPosition, Schema: name(t.Schema), Name: name(t.Name)}
+	return parser.TableName{Position: parser.NoPosition, Schema: name(t.Schema), Name: name(t.Name), MySQL: true}
 }
 
 func (l *lowering) tableNames(list []*ast.TableName) (out []parser.TableName) {

@@ -330,7 +330,7 @@ func (l *lowering) prepare(x *ast.PrepareStmt) parser.Node {
 		l.fail(pgerror.New(pgerror.Syntax, "PREPARE takes one statement"))
 	default:
 		l.notices = list[0].Notices
-		return &parser.Prepare{Name: folded(x.Name), Query: list[0].AST, Replace: true}
+		return &parser.Prepare{Name: folded(x.Name), Query: list[0].AST, Replace: true, KeepsSearchPath: true}
 	}
 	return nil
 }

@@ -56,6 +56,9 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	if e, err = b.preferStored(e); err != nil {
+		return nil, err
+	}
 	x, err := b.anyCall(s, e)
 	if err != nil {
 		return nil, err

@@ -238,7 +238,7 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	if b.stored != nil {
 		return b.resolveStored(n)
 	}
-	name, err := b.inHomeSchema(catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name})
+	name, err := b.inHomeSchema(catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name, MySQL: n.MySQL})
 	if err != nil {
 		return nil, err
 	}
@@ -279,6 +279,9 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 func (b *binder) schemaName(r catalog.Relation, written string) string {
 	if written != "" {
 		return written
+	}
+	if t, ok := r.(*catalog.Table); ok && t.Home != "" {
+		return t.Home
 	}
 	if schema, err := b.c.Resolver.SchemaByID(b.ctx, r.SchemaOf()); err == nil && schema != nil {
 		return schema.Name

@@ -255,15 +255,29 @@ func (b *binder) homeSchema() (string, error) {
 	return schema.Name, err
 }
 
-// inHomeSchema qualifies the name of a relation with homeSchema, unless it is qualified or that of a temporary table.
-func (b *binder) inHomeSchema(name catalog.Name) (catalog.Name, error) {
-	home, err := b.homeSchema()
-	if name.Schema != "" || home == "" {
-		return name, err
-	}
-	temporary, err := b.c.Resolver.Relation(b.ctx, catalog.Name{Schema: "pg_temp", Object: name.Object})
-	if temporary == nil {
-		name.Schema = home
+// inHomeSchema qualifies the name of a relation with homeSchema, unless it is qualified.
+func (b *binder) inHomeSchema(name catalog.Name) (_ catalog.Name, err error) {
+	if name.Schema == "" {
+		name.Schema, err = b.homeSchema()
 	}
 	return name, err
+}
+
+// preferStored qualifies a call that has PrefersStored with the schema of the stored function that it means, if any.
+func (b *binder) preferStored(e *parser.Call) (*parser.Call, error) {
+	if !e.PrefersStored || len(e.Names) > 1 {
+		return e, nil
+	}
+	defined, err := b.definedFunctions(e)
+	i := slices.IndexFunc(defined, func(f *catalog.Function) bool { return f.MySQL })
+	if err != nil || i < 0 {
+		return e, err
+	}
+	schema, err := b.c.Resolver.SchemaByID(b.ctx, defined[i].Schema)
+	if schema == nil {
+		return e, err
+	}
+	qualified := *e
+	qualified.Names = []string{schema.Name, e.Names[0]}
+	return &qualified, nil
 }

@@ -185,6 +185,8 @@ func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
 		return from.OID == storage.OID
 	case t.Adjusts():
 		return false
+	case to == Decimal && class == Double: // The cast keeps only 15 digits.
+		return false
 	case to.IsNumber():
 		return class.IsNumber()
 	}
@@ -285,12 +287,7 @@ func (s *storing) convert(c *call) types.Datum {
 	}
 	switch {
 	case s.Name == "year":
-		year, ok := c.year(0)
-		if !ok {
-			s.outOfRange(c)
-			year = 0
-		}
-		return types.Int(year)
+		return s.year(c)
 	case len(s.Members) > 0:
 		return s.members(c)
 	case class == Integer || s.Name == "bigint":
@@ -312,7 +309,10 @@ func (s *storing) convert(c *call) types.Datum {
 // number converts the value being stored to a decimal. A string is converted by its numeric prefix, including any
 // fraction and exponent, with a warning if it has no such prefix or has trailing text.
 func (s *storing) number(c *call) *apd.Decimal {
-	if class := c.class(0); class != String && class != Binary {
+	switch class := c.class(0); {
+	case class == Double:
+		return s.digits(c, -1)
+	case class != String && class != Binary:
 		return c.decimal(0)
 	}
 	number, whole := numberPrefix(c.text(0), false)
@@ -325,6 +325,58 @@ func (s *storing) number(c *call) *apd.Decimal {
 		s.truncated(c)
 	}
 	return parseDecimal(number)
+}
+
+// digits converts the double being stored to a decimal. It rounds half to even to a scale, or returns the shortest
+// digits that identify the double if scale is -1.
+func (s *storing) digits(c *call, scale int) *apd.Decimal {
+	d, _, err := apd.NewFromString(strconv.FormatFloat(c.values[0].Float(), 'f', scale, 64))
+	if err != nil || d.Form != apd.Finite {
+		s.outOfRange(c)
+		return new(apd.Decimal)
+	}
+	d.Negative = d.Sign() < 0
+	return d
+}
+
+// whole rounds the value being stored to an integer of any size.
+func (s *storing) whole(c *call) *apd.Decimal {
+	if c.class(0) == Double {
+		return s.digits(c, 0)
+	}
+	return types.RoundNumeric(s.number(c), 0)
+}
+
+// truncateDouble removes the fraction of the value being stored if it is a double, as YEAR and BIT do.
+func truncateDouble(c *call) {
+	if c.class(0) == Double {
+		c.values = []types.Datum{types.Float(math.Trunc(c.values[0].Float()))}
+	}
+}
+
+func (s *storing) year(c *call) types.Datum {
+	truncateDouble(c)
+	year, ok := c.year(0)
+	if !ok {
+		s.outOfRange(c)
+		year = 0
+	}
+	return types.Int(year)
+}
+
+// storedInteger and the following functions convert the value of a default or a generated column as Store does. Stored
+// SQL can call only functions that have a name.
+func storedInteger(c *call) types.Datum {
+	return types.Decimal((&storing{ColumnType: &ColumnType{Name: "integer"}, column: "integer"}).whole(c))
+}
+
+func storedYear(c *call) types.Datum { return (&storing{column: "year"}).year(c) }
+
+func storedString(c *call) types.Datum { return c.string(withoutYear(c).text(0)) }
+
+func storedBits(c *call) types.Datum {
+	truncateDouble(c)
+	return types.Int(int64(c.castInteger(0)))
 }
 
 func (s *storing) integer(c *call) types.Datum {
@@ -340,10 +392,7 @@ func (s *storing) integer(c *call) types.Datum {
 		(n < 0 || uint64(n) <= high) {
 		return types.Int(n)
 	}
-	if c.class(0) == Double {
-		c.values = []types.Datum{types.Float(math.RoundToEven(c.values[0].Float()))}
-	}
-	d := types.RoundNumeric(s.number(c), 0)
+	d := s.whole(c)
 	if least, most := types.NumericFromInt(low), unsigned(high).Decimal(); d.Cmp(least) < 0 {
 		s.outOfRange(c)
 		d = least
@@ -402,7 +451,7 @@ func (s *storing) bits(c *call) types.Datum {
 			digits += fmt.Sprintf("%08b", b)
 		}
 	} else {
-		digits = strconv.FormatUint(c.castInteger(0), 2)
+		digits = strconv.FormatUint(uint64(storedBits(c).I), 2)
 	}
 	if digits = strings.TrimLeft(digits, "0"); len(digits) > s.Length {
 		s.tooLong(c)
@@ -448,8 +497,16 @@ func (s *storing) temporal(c *call) types.Datum {
 	return d
 }
 
+// withoutYear makes the value being stored a plain number if it is a YEAR, so that 0000 is stored in a string as '0'.
+func withoutYear(c *call) *call {
+	if DeclaredType(c.types[0]).IsYear() {
+		c.types = []*types.T{types.Int8}
+	}
+	return c
+}
+
 func (s *storing) string(c *call) types.Datum {
-	text := c.text(0)
+	text := withoutYear(c).text(0)
 	binary := ClassOf(s.storage) == Binary
 	if !binary && (!utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0) {
 		return c.fail(

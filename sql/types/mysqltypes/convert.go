@@ -26,6 +26,11 @@ var conversions = []function{
 	{"as_datetime", "m", datetimeLikeFirst, keepingZeroDate(datetimeDatum), plain},
 	{"as_time", "t", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.duration(0)) }, plain},
 	{"as_year", "i", anInteger, asYear, plain},
+	{"stored_integer", "n", always(types.Numeric), storedInteger, plain},
+	{"stored_year", "i", anInteger, storedYear, plain},
+	{"stored_char", "s", func(a []*types.T) *types.T { return textOf(a[0]) }, storedString, plain},
+	{"stored_binary", "s", someBytes, storedString, plain},
+	{"stored_bits", "i", anInteger, storedBits, plain},
 	{"as_json", "j", aJSON, asJSON, plain},
 	{"json_of", "j", aJSON, func(c *call) types.Datum { return c.jsonDatum(c.jsonOf(0)) }, plain},
 }
@@ -61,6 +66,9 @@ func (c *call) text(i int) string {
 		}
 		return d.S
 	case Integer:
+		if d.I == 0 && DeclaredType(t).IsYear() {
+			return "0000"
+		}
 		return strconv.FormatInt(d.I, 10)
 	case Double:
 		return formatDouble(d.Float(), t.OID == types.Float4OID)

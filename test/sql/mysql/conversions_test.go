@@ -139,3 +139,55 @@ func TestUnionsKeepTypes(t *testing.T) {
 		"SELECT HEX(b) AS h, LENGTH(c) AS l FROM u", "SELECT * FROM u a JOIN u b USING (c, id)",
 	})
 }
+
+// TestEveryWriteConvertsDoubles writes doubles to each type of number in each way.
+func TestEveryWriteConvertsDoubles(t *testing.T) {
+	halves := []string{"2.5e0", "3.5e0", "-0.4e0"}
+	large := append([]string{"1234567890123457e0", "POW(2, 60)", "1234567890123456 + '1'"}, halves...)
+	var statements []string
+	for _, sample := range []struct {
+		definition string
+		values     []string
+	}{
+		{"INT", halves}, {"TINYINT UNSIGNED", halves[:2]}, {"YEAR", halves[:2]}, {"BIT(8)", halves[:2]},
+		{"BIGINT", large}, {"BIGINT UNSIGNED", large[:5]}, {"DECIMAL(30,0)", large},
+		{"DECIMAL(30,20)", []string{"0.1e0 + 0.2e0"}},
+	} {
+		for _, value := range sample.values {
+			const plain, insert = "CREATE TABLE t (id INT PRIMARY KEY, c ¤); ", "INSERT INTO t (id) VALUES (1)"
+			for _, write := range []string{
+				plain + "INSERT INTO t VALUES (1, §)",
+				plain + "INSERT IGNORE INTO t VALUES (1, §), (2, 1)",
+				plain + "REPLACE INTO t SELECT 1, §",
+				plain + insert + "; UPDATE t SET c = §",
+				plain + insert + "; " + insert + " ON DUPLICATE KEY UPDATE c = §",
+				plain + "ALTER TABLE t ALTER c SET DEFAULT (§); " + insert,
+				"CREATE TABLE t (id INT, c ¤ DEFAULT (§)); " + insert,
+				"CREATE TABLE t (d DOUBLE, c ¤ AS (d) STORED); INSERT INTO t (d) VALUES (§)",
+				"CREATE TABLE t (d DOUBLE); INSERT INTO t VALUES (§); ALTER TABLE t ADD c ¤ AS (d) STORED",
+				"CREATE TABLE t (id INT); " + insert + "; ALTER TABLE t ADD c ¤ DEFAULT (§)",
+			} {
+				write = strings.NewReplacer("¤", sample.definition, "§", value).Replace(write)
+				own := append(strings.Split(write, "; "), "SELECT c + 0 AS c FROM t", "DROP TABLE t")
+				statements = append(statements, labeled(write, own)...)
+			}
+		}
+	}
+	compareGenerated(t, append(statements, "CREATE TABLE g (c DOUBLE, g INT AS (c) STORED, d INT DEFAULT 2.5e0)",
+		"INSERT INTO g (c) VALUES (2.5)", "SELECT * FROM g"))
+}
+
+func TestZeroYearHasFourDigits(t *testing.T) {
+	statements := []string{
+		"CREATE TABLE t (y YEAR, s VARCHAR(9), g VARCHAR(9) AS (y) STORED, b VARBINARY(9) AS (y) STORED)",
+		"INSERT INTO t (y) VALUES (0), (1999)", "UPDATE t SET s = y", "CREATE VIEW v AS SELECT * FROM t",
+	}
+	for _, use := range []string{
+		"s", "g", "b", "CONCAT(y)", "LENGTH(y)", "CAST(y AS CHAR)", "HEX(CAST(y AS BINARY))", "y LIKE '0000'",
+		"CONCAT(y + 0)", "CONCAT(-y)", "CONCAT(ABS(y))", "CONCAT(CAST(y AS SIGNED))", "IF(y < 3000, y, 'a')",
+		"GROUP_CONCAT(y ORDER BY y)", "CONCAT(y * 1.0)", "LEFT(y, 2)", "HEX(y)",
+	} {
+		statements = append(statements, "SELECT "+use+" AS r FROM t", "SELECT "+use+" AS r FROM v")
+	}
+	compareGenerated(t, statements)
+}
