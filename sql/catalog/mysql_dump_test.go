@@ -20,6 +20,7 @@ var dumpedFields = map[string]string{
 	"Table.OptionalKeys":        "Table.ShownParameters",
 	"Table.UnresolvedKeys":      "Table.ShownParameters",
 	"Table.Order":               "Table.Attributes",
+	"Table.Home":                "nowhere, because a dump has no temporary tables",
 	"View.Source":               "View.ShownParameters",
 	"View.Orphaned":             "View.ShownParameters, which makes the restore fail",
 	"Function.MySQL":            "Function.ShownBody",

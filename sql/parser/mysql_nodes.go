@@ -20,8 +20,8 @@ package parser
 //	writes   Insert.IgnoreErrors and Recomputed, OnConflict.InOrder and Replace, Update.Joined, Delete.Targets
 //	DDL      ColumnDefinition.Declared and AutoIncrement, Constraint.ObeysForeignKeyChecks and Written,
 //	         CreateFunction.MySQL, CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns and
-//	         Source, Drop.KeepDependentViews, Rename.ViewsKeepNames, AlterCommand.NarrowIndexes, and the subcommands
-//	         from ModifyColumn to RestartAutoIncrement
+//	         Source, Drop.KeepDependentViews, Rename.ViewsKeepNames and InCurrentSchema,
+//	         AlterCommand.NarrowIndexes, and the subcommands from ModifyColumn to RestartAutoIncrement
 //	session  Statement.Notices and Diagnostic, Prepare.Replace and KeepsSearchPath
 
 // DDLBatch is a list of DDL statements that the client wrote as one statement, and that therefore has one command tag.

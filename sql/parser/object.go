@@ -135,9 +135,11 @@ func (s *Drop) Names() (names []TableName) {
 // Rename is ALTER … RENAME.
 type Rename struct {
 	ObjectName
-	NewName  string
-	IfExists bool
-	Cascade  bool // for an attribute of a type
+	// InCurrentSchema is set if the old name is qualified, and the new one means a relation of the current schema.
+	InCurrentSchema bool
+	NewName         string
+	IfExists        bool
+	Cascade         bool // for an attribute of a type
 	// Altered is the kind of object that follows ALTER. It differs from Kind for a column, attribute or constraint.
 	Altered ObjectKind
 	// ViewsKeepNames selects MySQL's behavior: views do not follow a relation or column, but go on using its old name.

@@ -83,7 +83,11 @@ func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (_ string, err
 	for _, n := range s.List {
 		creation, creates := n.(*parser.CreateTable)
 		existed, home := false, ""
-		switch drop, drops := n.(*parser.Drop); {
+		drop, drops := n.(*parser.Drop)
+		rename, renames := n.(*parser.Rename)
+		switch {
+		case renames && rename.InCurrentSchema:
+			err = env.refuseImpliedMove(ctx, rename)
 		case s.Temporary && drops:
 			n, err = env.onlyTemporary(ctx, drop)
 		case drops && drop.Kind == parser.ObjectView: // A temporary table does not hide a view from DROP VIEW.
@@ -122,6 +126,16 @@ func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (_ string, err
 		}
 	}
 	return tag, env.resolveDangling(ctx)
+}
+
+// refuseImpliedMove fails if MySQL would move a table to the current database because its new name is unqualified.
+func (env *Env) refuseImpliedMove(ctx context.Context, s *parser.Rename) error {
+	current, err := env.catalog.CreationSchema(ctx)
+	if err != nil || current.Name == s.Name.Schema {
+		return err
+	}
+	return pgerror.Unsupported("an unqualified new name for a table of another database").
+		WithHint("Qualify the new name with its database.")
 }
 
 // qualifyFunction qualifies the name in DROP FUNCTION if it is that of a stored function, which a built-in function

@@ -95,6 +95,7 @@ func renames(from, to parser.TableName) (list []parser.Node) {
 	if to.Name != from.Name || len(list) == 0 {
 		list = append(list, &parser.Rename{
 			ObjectName: parser.ObjectName{Name: from}, NewName: to.Name, ViewsKeepNames: true,
+			InCurrentSchema: from.Schema != "" && to.Schema == "",
 		})
 	}
 	return list

@@ -66,6 +66,10 @@ func TestOtherDatabases(t *testing.T) {
 		SELECT id FROM v -> 42P01
 		USE e -> USE
 		SELECT id FROM t -> 42P01
+		ALTER TABLE d.t RENAME TO u -> 0A000
+		RENAME TABLE d.t TO u -> 0A000
+		ALTER TABLE d.t RENAME TO d.u -> ALTER TABLE
+		ALTER TABLE d.u RENAME TO d.t -> ALTER TABLE
 		CREATE TEMPORARY TABLE IF NOT EXISTS t (id INT) -> 0A000
 		CREATE TEMPORARY TABLE missing.u (id INT) -> 3F000`)
 }
