@@ -90,11 +90,12 @@ func renames(from, to parser.TableName) (list []parser.Node) {
 		list = append(list, &parser.SetSchema{
 			ObjectName: parser.ObjectName{Name: from}, Schema: to.Schema, ViewsKeepNames: true,
 		})
-		from.Schema = to.Schema
+		from.Schema, from.MySQL = to.Schema, false // A temporary table there must not hide the one that has moved.
 	}
 	if to.Name != from.Name || len(list) == 0 {
 		list = append(list, &parser.Rename{
 			ObjectName: parser.ObjectName{Name: from}, NewName: to.Name, ViewsKeepNames: true,
+			InCurrentSchema: from.Schema != "" && to.Schema == "",
 		})
 	}
 	return list
@@ -112,9 +113,6 @@ func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
 	}
 	if x.TemporaryKeyword == ast.TemporaryNone {
 		return ddlBatch("DROP TABLE", out)
-	}
-	for i := range out.Objects {
-		out.Objects[i].Name.Schema = "pg_temp"
 	}
 	return &parser.DDLBatch{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
 }
