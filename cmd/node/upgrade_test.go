@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"go.uber.org/goleak"
 
 	"github.com/cairndb/cairn/kv/version"
@@ -167,6 +168,35 @@ func TestLtreeKeysAcrossUpgrade(t *testing.T) {
 			}
 		}
 		if err := n.Stop(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// TestTailoredLocalesWaitForUpgrade checks that no locale is stored whose keys an older node would compute differently.
+func TestTailoredLocalesWaitForUpgrade(t *testing.T) {
+	tier.Integration(t)
+	config := demoConfig(slog.New(slog.DiscardHandler))
+	config.SingleNode = true
+	for _, v := range []version.Version{version.Results - 1, version.This.Own} {
+		config.Binary = version.Binary{Own: v, Oldest: version.This.Oldest}
+		n, err := Start(t.Context(), config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wait.Until(t, "end of the upgrade", func() bool { return n.version.Version() == v })
+		conn, err := pgx.Connect(t.Context(), n.URL()+"?sslmode=disable")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, sql := range []string{
+			`CREATE COLLATION norwegian FROM "nb-x-icu"`, "CREATE DATABASE norwegian LOCALE 'nb_NO.UTF-8'",
+		} {
+			if _, err := conn.Exec(t.Context(), sql); (err == nil) != (v >= version.Results) {
+				t.Errorf("at version %d, %s returns %v", v, sql, err)
+			}
+		}
+		if err := errors.Join(conn.Close(t.Context()), n.Stop(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -299,8 +299,18 @@ func CollationNamed(ctx context.Context, r Resolver, names []string) (*types.Col
 	return d.(*Collation).Rules.Collation()
 }
 
-// Collate is like types.T.Collate, but also finds user-defined collations.
+// Collate is like types.T.Collate, but also finds user-defined collations, and refuses (0A000) those that only existing
+// objects may use.
 func Collate(ctx context.Context, r Resolver, t *types.T, names []string) (*types.T, error) {
+	t, err := CollateStored(ctx, r, t, names)
+	if err != nil {
+		return t, err
+	}
+	return t, t.Collation.RefuseUntailored()
+}
+
+// CollateStored is like Collate for a name in stored SQL, which is never refused.
+func CollateStored(ctx context.Context, r Resolver, t *types.T, names []string) (*types.T, error) {
 	if !t.IsCollatable() {
 		return t.Collate(names)
 	}

@@ -13,6 +13,8 @@ type Locale struct {
 	Collate string `json:"collate"`
 	CType   string `json:"ctype"`
 	Name    string `json:"name,omitempty"`
+	// Tailored is that of the default collation's definition.
+	Tailored bool `json:"tailored,omitempty"`
 	// KeyVersion is the sortkey.Version of the database's index keys and partition bounds, under any collation.
 	KeyVersion string `json:"keyVersion"`
 }
@@ -23,17 +25,22 @@ var CLocale = Locale{Provider: types.LibcProvider, Collate: "C", CType: "C", Key
 // Collation returns the default collation of a database with the locale. The errors are those of
 // types.CollationDefinition.Collation.
 func (l Locale) Collation() (*types.Collation, error) {
-	d := types.CollationDefinition{OID: types.DefaultCollationOID, Name: "default", Provider: l.Provider}
 	isC := func(name string) bool { return name == "C" || name == "POSIX" }
-	switch {
-	case l.Provider != types.LibcProvider:
-		d.Locale = l.Name
-	case isC(l.Collate) && isC(l.CType):
+	if l.Provider == types.LibcProvider && isC(l.Collate) && isC(l.CType) {
 		return nil, nil
-	default:
+	}
+	return l.Definition().Collation()
+}
+
+// Definition returns the definition of the default collation of a database with the locale.
+func (l Locale) Definition() types.CollationDefinition {
+	d := types.CollationDefinition{
+		OID: types.DefaultCollationOID, Name: "default", Provider: l.Provider, Locale: l.Name, Tailored: l.Tailored,
+	}
+	if l.Provider == types.LibcProvider {
 		d.Locale, d.CType = l.Collate, l.CType
 	}
-	return d.Collation()
+	return d
 }
 
 // Collation returns the default collation of the database, which may be nil.

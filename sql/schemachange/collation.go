@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -53,11 +54,22 @@ func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader,
 		return err
 	}
 	d.OID, d.Name = types.OID(f.ID), f.Name
-	if _, err := d.Collation(); err != nil {
+	if f.Rules, err = env.newCollation(d); err != nil {
 		return err
 	}
-	f.Rules = d
 	return env.createDefinition(ctx, f)
+}
+
+// newCollation returns the definition to store for a new collation or database. A node of release 0.1.0 would ignore
+// its tailoring and write other keys, so that has to wait for the upgrade.
+func (env *Env) newCollation(d types.CollationDefinition) (types.CollationDefinition, error) {
+	d, err := d.ForNewObject()
+	if err == nil && d.Tailored && env.tx.db.Version() < version.Results {
+		err = pgerror.Newf(pgerror.FeatureNotSupported,
+			"locale %q is not supported until the upgrade of the cluster is finalized", d.Locale).
+			WithHint("Run cairn upgrade finalize.")
+	}
+	return d, err
 }
 
 func (env *Env) findCollation(ctx context.Context, n parser.ObjectName) (object, error) {

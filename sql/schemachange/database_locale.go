@@ -51,9 +51,14 @@ func (env *Env) databaseLocale(
 	}
 	_, err := l.Collation()
 	err = cmp.Or(checkLibcLocale("LC_COLLATE", l.Collate), checkLibcLocale("LC_CTYPE", l.CType), err)
-	if err != nil || l == template.Locale {
+	if err != nil || l == template.Locale { // A copy keeps the template's order, which the copied indexes have.
 		return l, err
 	}
+	d, err := env.newCollation(l.Definition())
+	if err != nil {
+		return l, err
+	}
+	l.Tailored = d.Tailored
 	return l, env.requireNoLocaleDependence(ctx, template)
 }
 

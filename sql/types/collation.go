@@ -29,6 +29,9 @@ type Collation struct {
 	// Rules define the order. They are nil if it is bytewise.
 	Rules *sortkey.Rules
 
+	// needsTailoring is set if Tailored changes the order, and lacksAlphabet if no table has the language's order.
+	needsTailoring, lacksAlphabet bool
+
 	letters ctype.Letters
 	// language selects the rules for case conversion.
 	language language.Tag

@@ -34,6 +34,8 @@ type CollationDefinition struct {
 	Locale           string `json:"locale"`
 	CType            string `json:"ctype,omitempty"`
 	Nondeterministic bool   `json:"nondeterministic,omitempty"`
+	// Tailored selects the corrected order of a locale that release 0.1.0 sorted wrongly. See collation_tailoring.go.
+	Tailored bool `json:"tailored,omitempty"`
 }
 
 // definedCollations maps a CollationDefinition to a weak pointer to its Collation, because collations are compared by
@@ -139,7 +141,7 @@ func (c *Collation) followLibc() error {
 	if isOneOf(order, "an ast ca es gl oc pl") {
 		o.Punctuation = sortkey.DeferredExceptSpace
 	}
-	c.Rules = sortkey.New(o)
+	c.setOrder(order, o)
 	return nil
 }
 
@@ -177,7 +179,7 @@ func (c *Collation) followICU() error {
 		o.Punctuation = sortkey.Shifted
 	}
 	o.Language, err = tag.SetTypeForKey("ka", "")
-	c.Rules = sortkey.New(o)
+	c.setOrder(tag, o)
 	return err
 }
 

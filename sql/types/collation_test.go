@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	"unicode"
 
@@ -49,5 +51,41 @@ func TestUnusedCollationsAreForgotten(t *testing.T) {
 	})
 	if again, _ := used.Collation(); again != kept {
 		t.Error("a collation that is in use has lost its identity")
+	}
+}
+
+// TestTailoring checks that a new definition has the order of its language, and that one which release 0.1.0 has stored
+// keeps its own. The hash guards the stored keys of the new definitions.
+func TestTailoring(t *testing.T) {
+	sum := sha256.New()
+	for _, c := range []struct {
+		provider              byte
+		locale, old, tailored string
+	}{
+		{ICUProvider, "nb-NO", "ærlig ål and øl ost", "and ost ærlig øl ål"},
+		{LibcProvider, "nb_NO.UTF-8", "ærlig ål and øl ost", "and ost ærlig øl ål"},
+		{LibcProvider, "no_NO", "ærlig ål and øl ost", "and ost ærlig øl ål"},
+		{ICUProvider, "sr-Latn", "ča cb", "cb ča"}, {LibcProvider, "bs_BA", "ča cb", "cb ča"},
+		{LibcProvider, "gl_ES", "ña nb", "nb ña"}, {LibcProvider, "ast_ES", "ña nb", "nb ña"},
+		{ICUProvider, "fr-CA", "coté côte", "côte coté"}, {LibcProvider, "fr_CA", "coté côte", "côte coté"},
+		{ICUProvider, "th", "a-c ab", "ab a-c"}, {ICUProvider, "fa", "ب z ا", "ا ب z"},
+		{ICUProvider, "tt", "я z", "z я"}, {ICUProvider, "am", "z ሀ", "ሀ z"},
+	} {
+		old := CollationDefinition{Provider: c.provider, Locale: c.locale, CType: c.locale}
+		tailored, err := old.ForNewObject()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for d, words := range map[CollationDefinition]string{old: c.old, tailored: c.tailored} {
+			rules := d.mustBuild().Rules
+			byKey := func(a, b string) int { return strings.Compare(rules.Key(a), rules.Key(b)) }
+			if !slices.IsSortedFunc(strings.Fields(words), byKey) {
+				t.Errorf("%+v does not have the order %s", d, words)
+			}
+		}
+		fmt.Fprint(sum, tailored.mustBuild().Rules.Key(c.tailored))
+	}
+	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "HASH"; got != want {
+		t.Errorf("the keys' hash is %s, and was %s", got, want)
 	}
 }

@@ -370,6 +370,9 @@ func (b *binder) collated(t *types.T, names []string) (*types.T, error) {
 				return nil, err
 			}
 		}
+		if b.stored != nil {
+			return catalog.CollateStored(b.ctx, b.c.Resolver, t, names)
+		}
 		return catalog.Collate(b.ctx, b.c.Resolver, t, names)
 	}
 	d, err := b.c.Resolver.RelationByID(b.ctx, r.ID)

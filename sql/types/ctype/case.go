@@ -89,6 +89,8 @@ func FullUpper(l language.Tag, s string) string {
 		s = strings.ReplaceAll(s, "i", "İ")
 	case l == language.Greek:
 		s = upperGreek(s)
+	case l == language.Armenian:
+		s = strings.ReplaceAll(s, "և", "եվ")
 	case l == language.Lithuanian:
 		var b strings.Builder
 		for i, r := range s {
@@ -197,6 +199,8 @@ func FullTitle(l language.Tag, s string) string {
 			b, size = append(b, strings.ToUpper(digraph[1])...), len(digraph[1])
 		case r == 'i' && IsTurkic(l):
 			b = append(b, "İ"...)
+		case r == 'և' && l == language.Armenian:
+			b = append(b, "Եվ"...)
 		case r < utf8.RuneSelf:
 			b = append(b, byte(unicode.ToUpper(r)))
 		case word != "":

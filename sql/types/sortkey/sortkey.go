@@ -45,8 +45,11 @@ type Options struct {
 	Punctuation Punctuation
 	// UpperFirst sorts a capital before its small letter.
 	UpperFirst bool
-	// OwnScriptFirst sorts the letters of the language's script before Latin ones.
+	// OwnScriptFirst sorts the letters of the language's script before Latin ones, if it satisfies IsMovedScript.
 	OwnScriptFirst bool
+	// WholeScript extends OwnScriptFirst to further scripts, and to letters that the language puts before the script's
+	// usual first one, such as alef in Persian.
+	WholeScript bool
 	// Deterministic breaks ties by the bytes of the strings.
 	Deterministic bool
 }

@@ -237,12 +237,39 @@ var scriptBounds = map[string][2]rune{
 	"Kore": {'ᄀ', utf8.MaxRune}, "Hans": {'ㄅ', utf8.MaxRune}, "Hant": {'ㄅ', utf8.MaxRune},
 }
 
+// furtherScriptBounds is like scriptBounds for the scripts that are moved only with Options.WholeScript.
+var furtherScriptBounds = map[string][2]rune{
+	"Ethi": {'ሀ', 'ॐ'}, "Guru": {'ੴ', 'ૐ'}, "Mlym": {'അ', 'අ'}, "Laoo": {'ກ', 'ꪀ'}, "Mymr": {'က', 'ក'},
+}
+
+// IsMovedScript reports whether Options.OwnScriptFirst alone moves a script.
+func IsMovedScript(s language.Script) bool { return scriptBounds[s.String()] != [2]rune{} }
+
+// leastLetter returns the least primary weight of the non-Latin letters in the block of 128 characters around a letter.
+func (w *worker) leastLetter(letter rune) uint32 {
+	const block = 128
+	least, lastLatin := w.firstPrimary(letter), w.firstPrimary('z')
+	for offset := range rune(block) {
+		weight := w.firstPrimary(letter - letter%block + offset)
+		if weight > lastLatin {
+			least = min(least, weight)
+		}
+	}
+	return least
+}
+
 func (r *Rules) computeTables() {
 	w := newWorker(r.options.Language)
 	script, _ := r.options.Language.Script()
 	bounds, moves := scriptBounds[script.String()]
+	if !moves && r.options.WholeScript {
+		bounds, moves = furtherScriptBounds[script.String()]
+	}
 	if moves && r.options.OwnScriptFirst {
 		r.latin, r.script = w.firstPrimary('a'), [2]uint32{w.firstPrimary(bounds[0]), w.firstPrimary(bounds[1])}
+		if r.options.WholeScript {
+			r.script[0] = w.leastLetter(bounds[0])
+		}
 	}
 	for c := range r.ascii {
 		r.weigh(w, string(rune(c)))

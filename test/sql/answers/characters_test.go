@@ -51,7 +51,7 @@ func TestCaseInContext(t *testing.T) {
 	inLocales(t, locales[:1], func(c *comparison, _ bool) {
 		contexts := split("§¦§aB¦a§B¦1§b¦a§1b¦1§1b¦I§\u0301¦§\u0307\u0300¦§\u0328\u0301¦ΑΣ§¦§Σ¦§j¦ά§¦§ι")
 		pieces := split("¦ ¦a¦I¦i¦j¦1¦_¦'¦.¦:¦,¦ά¦ι¦υ¦ή¦Σ¦\u0301¦\u0307¦\u0328¦ไทย¦日本")
-		for _, language := range strings.Fields("en lt tr nl el") {
+		for _, language := range strings.Fields("en lt tr nl el hy") {
 			for _, function := range strings.Fields("lower upper initcap") {
 				c.compare("SELECT "+function+`(concat($1::text, $2::text, $3::text, $4::text) COLLATE "`+language+
 					`-x-icu")`, 50**most, pieces, pieces, pieces, pieces)
