@@ -85,7 +85,7 @@ func TestTailoring(t *testing.T) {
 		}
 		fmt.Fprint(sum, tailored.mustBuild().Rules.Key(c.tailored))
 	}
-	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "HASH"; got != want {
+	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "fd8f112fff870965"; got != want {
 		t.Errorf("the keys' hash is %s, and was %s", got, want)
 	}
 }
