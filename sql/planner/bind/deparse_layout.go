@@ -60,8 +60,8 @@ func (p *queryPrinter) renameColumn(r *relation, id plan.ColumnID, name string) 
 	if p.trace.owners[id] == r {
 		p.binder.label(id).column = name
 	}
-	for v, n := range p.trace.names {
-		if n.relation == r && v.ID == id {
+	for x, n := range p.trace.names {
+		if v, ok := x.(*plan.Variable); ok && n.relation == r && v.ID == id {
 			p.trace.names[v] = columnName{r, name}
 		}
 	}
