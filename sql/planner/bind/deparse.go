@@ -249,7 +249,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.text(types.QuoteIdentifier(name))
 		return
 	}
-	if _, isCast := s.(*plan.Cast); isCast {
+	if _, isColumn := s.(*plan.Variable); !isColumn {
 		if name, ok := d.trace.nameOf(s); ok {
 			d.text(d.printer.columnName(name))
 			return

@@ -116,6 +116,24 @@ func (t *trace) nameOf(v plan.Scalar) (columnName, bool) {
 	return n, ok
 }
 
+// throughAlias returns the value for a reference to x, a column of r. If x is a merged column and r is the alias of a
+// join, that is a copy for which nameOf returns the name. t may be nil.
+func (t *trace) throughAlias(x plan.Scalar, r *relation, name string) plan.Scalar {
+	if t == nil || t.merged[x].join == nil || r.name == "" {
+		return x
+	}
+	switch e := x.(type) {
+	case *plan.Cast:
+		x = new(*e)
+	case *plan.Coalesce:
+		x = new(*e)
+	default:
+		return x
+	}
+	t.names[x] = columnName{r, name}
+	return x
+}
+
 // mergedName returns the name of x if it is one of the merged columns and its unqualified name is unambiguous
 // throughout the query. t may be nil.
 func (t *trace) mergedName(x plan.Scalar) (string, bool) {

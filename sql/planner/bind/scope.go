@@ -356,14 +356,9 @@ func (b *binder) qualifiedColumn(
 
 // positionedVariable returns a copy of a column reference that has its position in the query string.
 func (b *binder) positionedVariable(v plan.Scalar, r *relation, name string, at parser.Position) plan.Scalar {
-	if cast, ok := v.(*plan.Cast); ok && b.trace != nil && r.name != "" { // a column of USING, in a join with an alias
-		named := *cast
-		b.trace.names[&named] = columnName{r, name}
-		return &named
-	}
 	x, ok := v.(*plan.Variable)
 	if !ok {
-		return v
+		return b.trace.throughAlias(v, r, name)
 	}
 	if label := b.label(x.ID); r != nil && label.relation == "" {
 		label.relation = r.name
