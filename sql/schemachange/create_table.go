@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -462,7 +463,10 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if !ok {
 		return "", pgerror.New(pgerror.WrongObjectType, "prepared statement is not a SELECT")
 	}
-	plan, err := env.binder.describeQuery(ctx, query, env.session.AllowHistory)
+	plan, err := env.binder.describeQuery(ctx, query, func(c *bind.Context) {
+		c.NewTable = true
+		env.session.AllowHistory(c)
+	})
 	if err != nil {
 		return "", err
 	}

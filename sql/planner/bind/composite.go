@@ -44,7 +44,8 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 		}
 		for i := range elements {
 			own := target
-			if elements[i].Type().IsCollatable() && target.IsCollatable() {
+			from := elements[i].Type()
+			if (from.IsCollatable() || from.ExplicitCollation) && target.IsCollatable() {
 				own = b.castResult(elements[i], target)
 			}
 			x, err := b.mustCoerce(elements[i], own, types.ExplicitCast, at[i])

@@ -91,8 +91,9 @@ type Context struct {
 	TriggerFields func(body string) (names []string, ok bool)
 	// Substitution is set for a statement of a routine, and is nil otherwise.
 	Substitution *Substitution
-	// Definition is true if the query defines a view or a new table, so that no client sees its result.
-	Definition bool
+	// Definition is true if the query defines a view or a new table, so that no client sees its result. NewTable is
+	// true in the second case.
+	Definition, NewTable bool
 	// Author, if it is not nil, needs USAGE on the types that stored SQL names.
 	Author *catalog.Rights
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.

@@ -273,7 +273,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 	for i, c := range left.columns {
 		ts[i] = b.TypeOf(c.id)
 		if ts[i].OID == types.UnknownOID {
-			ts[i] = types.Text.OrCollation(b.Collation)
+			ts[i] = types.Text.CollatedAs(ts[i]).OrCollation(b.Collation)
 		}
 		// MySQL converts the values of the recursive term to the types of the non-recursive term, so widen those types,
 		// for example from integer to bigint.

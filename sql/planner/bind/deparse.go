@@ -257,6 +257,10 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	}
 	switch x := s.(type) {
 	case *plan.Constant:
+		if isUnknown(x) && x.T.ExplicitCollation {
+			d.text("(")
+			defer d.text(" COLLATE " + d.collationName(x.T.Collation) + ")")
+		}
 		d.constant(x, true)
 	case *plan.Variable:
 		if d.trace != nil && slices.Contains(d.trace.anyValues, x) {

@@ -166,7 +166,7 @@ func (b *binder) asMergedColumn(side plan.Scalar, t *types.T) (plan.Scalar, erro
 	x, err := b.mustCoerce(side, t, types.ImplicitCast, parser.NoPosition)
 	// A modifier or a domain of one side matters only to a table that is created from the result. Elsewhere, a cast
 	// that drops it would hide the column from its indexes.
-	if err != nil || hasExactly(x, t) || !b.c.Definition || b.trace != nil {
+	if err != nil || hasExactly(x, t) || !b.c.NewTable {
 		return x, err
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)

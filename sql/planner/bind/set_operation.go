@@ -251,7 +251,7 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 		for j := range rows {
 			column[j], positions[j] = rows[j][i], at[j][i]
 		}
-		t := types.Unknown
+		t := column[0].Type()
 		if len(rows) > 1 || !o.keepUnknown || !isUnknown(column[0]) {
 			a, err := b.alternatives(e.LooseCoercion, "VALUES", column, positions)
 			if err != nil {

@@ -293,7 +293,9 @@ func TestCollatedLiterals(t *testing.T) {
 			"k = coalesce(§, 'x')¦CASE § WHEN k THEN 1 END¦§ = ANY (ARRAY[k])¦§ IN (SELECT k)¦k IN (§, §)¦" +
 			"(SELECT count(*) FROM (SELECT k UNION SELECT §) s)¦(SELECT x < 'a' FROM (SELECT §) s (x))¦§ < 'a'¦" +
 			"(SELECT x < 'a' FROM (VALUES (§)) s (x))¦lower(§) < 'B'¦(ARRAY[§])[1] < 'a'¦ROW(§) < ROW('a'::text)¦" +
-			"(SELECT max(§) < 'a')¦collation for (§)¦§ BETWEEN 'a' AND 'c'¦§ IN ('a', 'b')¦(§)::varchar(1) < 'a'")
+			"(SELECT max(§) < 'a')¦collation for (§)¦§ BETWEEN 'a' AND 'c'¦§ IN ('a', 'b')¦(§)::varchar(1) < 'a'¦" +
+			"(ARRAY[§]::text[])[1] < 'a'¦(SELECT min(x) FROM (SELECT 'a' UNION ALL VALUES (§)) s (x))¦" +
+			"(WITH RECURSIVE w (x) AS (SELECT § UNION SELECT x FROM w) SELECT x < 'a' FROM w)")
 		c.execute(`CREATE FUNCTION through_view(query text, OUT r text) LANGUAGE plpgsql AS $$ BEGIN
 			EXECUTE 'CREATE VIEW v (r) AS ' || query; EXECUTE 'SELECT r FROM v' INTO r; DROP VIEW v; END $$`)
 		for _, name := range split("text¦varchar(5)¦char(5)¦name¦citext") {

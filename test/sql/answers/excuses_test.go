@@ -56,7 +56,7 @@ var excuses = append(extensionExcuses, []excuse{
 var extensions = map[string]*regexp.Regexp{
 	"22003": regexp.MustCompile(`^SELECT avg\(.*"float8".*1\.7e308`),
 	"22008": regexp.MustCompile(`^SELECT (sum|avg)\(.*"interval".*infinity`),
-	"42P18": regexp.MustCompile(`(concat\(k, |collation for \(|UNION SELECT )\$1 COLLATE`),
+	"42P18": regexp.MustCompile(`(concat\(k, |collation for \(|(UNION|AS \() ?SELECT )\$1 COLLATE`),
 	"42P22": regexp.MustCompile(`-- name COLLATE`),
 	"42883": regexp.MustCompile(`^SELECT convert\(`),
 	"42P01": regexp.MustCompile(`^SELECT regclass\(.*\t\d+$`),
