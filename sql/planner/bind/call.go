@@ -110,7 +110,7 @@ func (b *binder) mayBeVoidParameter(e parser.Expression) bool {
 func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	name := e.Names[len(e.Names)-1]
 	isAggregate, isWindow := b.functionKinds(e)
-	if e.Over == nil && isAggregate && !isWindow {
+	if e.Over == nil && isAggregate && (!isWindow || e.WithinGroup) {
 		// The name is that of a built-in aggregate. If a user-defined function has the same name, overload resolution
 		// below chooses between them by the argument types.
 		if defined, err := b.definedFunctions(e); err != nil {

@@ -197,7 +197,7 @@ func (b *binder) castTo(
 func (b *binder) castCollatedUnknown(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, bool, error) {
-	if to.IsPolymorphic() || to.OID == types.AnyOID || to.OID == types.UnknownOID {
+	if to.IsPolymorphic() || to.OID == types.AnyOID || (to.OID == types.UnknownOID && context != types.ExplicitCast) {
 		to = types.Text
 	}
 	typed, ok, err := b.castTo(withUnknownType(s, types.Unknown), to.WithCollation(nil, false), context, at)

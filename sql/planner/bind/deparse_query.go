@@ -368,9 +368,17 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		return
 	}
 	if k, ok := s.(*plan.Constant); ok {
+		t := k.T
+		if isUnknown(k) { // It must match the item of the select list, which is printed as a text.
+			t = types.Text
+		}
+		if isUnknown(k) && k.T.ExplicitCollation {
+			p.text("(")
+			defer p.text(" COLLATE " + p.collationName(k.T.Collation) + ")")
+		}
 		// A bare number would be read as a position in the select list.
 		p.constant(k, false)
-		p.text("::" + p.typeName(k.T))
+		p.text("::" + p.typeName(t))
 		return
 	}
 	if isSignedConstant(s) {

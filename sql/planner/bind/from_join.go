@@ -231,6 +231,9 @@ func (b *binder) joinUsing(
 		}
 		on = append(on, equal)
 		lc, rc, t := a.list[0], a.list[1], a.t
+		if l.Type().Domain != r.Type().Domain { // In PostgreSQL, a column of a domain has no modifier.
+			t = t.WithTypmod(-1)
+		}
 		if kind != plan.Full && !e.LooseCoercion {
 			if lc, err = b.asMergedColumn(l, t); err != nil {
 				return nil, nil, err

@@ -268,9 +268,9 @@ func TestRecollatedArrays(t *testing.T) {
 // TestMergedColumns joins each pair of related types with USING, and shows the type of the column in a new table.
 func TestMergedColumns(t *testing.T) {
 	inLocales(t, locales[:1], func(c *comparison, _ bool) {
-		c.execute("CREATE DOMAIN positive AS int CHECK (VALUE > 0)")
+		c.execute("CREATE DOMAIN positive AS int CHECK (VALUE > 0); CREATE DOMAIN short AS varchar(4)")
 		numbers := split("int¦positive¦int8¦numeric(4,1)¦numeric(5,2)")
-		texts := split("text¦varchar(2)¦varchar(4)¦char(3)")
+		texts := split("text¦varchar(2)¦varchar(4)¦char(3)¦short")
 		for _, family := range [][]string{numbers, texts} {
 			for _, choice := range combinations("", 100, [][]string{family, family, split("¦LEFT¦RIGHT¦FULL")}) {
 				c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS a, b, copied CASCADE; CREATE TABLE a AS SELECT '1'::%s AS k;
@@ -295,7 +295,8 @@ func TestCollatedLiterals(t *testing.T) {
 			"(SELECT x < 'a' FROM (VALUES (§)) s (x))¦lower(§) < 'B'¦(ARRAY[§])[1] < 'a'¦ROW(§) < ROW('a'::text)¦" +
 			"(SELECT max(§) < 'a')¦collation for (§)¦§ BETWEEN 'a' AND 'c'¦§ IN ('a', 'b')¦(§)::varchar(1) < 'a'¦" +
 			"(ARRAY[§]::text[])[1] < 'a'¦(SELECT min(x) FROM (SELECT 'a' UNION ALL VALUES (§)) s (x))¦" +
-			"(WITH RECURSIVE w (x) AS (SELECT § UNION SELECT x FROM w) SELECT x < 'a' FROM w)")
+			"(WITH RECURSIVE w (x) AS (SELECT § UNION SELECT x FROM w) SELECT x < 'a' FROM w)¦" +
+			"(SELECT count(x) FROM (SELECT § FROM one GROUP BY ROLLUP (§)) s (x))¦rank(§) WITHIN GROUP (ORDER BY k)")
 		c.execute(`CREATE FUNCTION through_view(query text, OUT r text) LANGUAGE plpgsql AS $$ BEGIN
 			EXECUTE 'CREATE VIEW v (r) AS ' || query; EXECUTE 'SELECT r FROM v' INTO r; DROP VIEW v; END $$`)
 		for _, name := range split("text¦varchar(5)¦char(5)¦name¦citext") {
