@@ -162,9 +162,15 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 	}
 	var value plan.Scalar
 	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
-		value = bind.Stored(&plan.Variable{ID: plan.ColumnID(column.ID), T: from}, &catalog.Column{
-			Name: column.Name, Type: to, Dialect: d.Declared,
-		})
+		value = &plan.Variable{ID: plan.ColumnID(column.ID), T: from}
+		if before.IsYear() && mysqltypes.ClassOf(to) == mysqltypes.String { // The year 0 becomes '0000', and not '0'.
+			f, err := types.ResolveFunction(mysqltypes.String.Converter(), []*types.T{before.Mark(from)}, nil, false)
+			if err != nil {
+				return err
+			}
+			value = &plan.Call{Function: f, Arguments: []plan.Scalar{value}}
+		}
+		value = bind.Stored(value, &catalog.Column{Name: column.Name, Type: to, Dialect: d.Declared})
 	}
 	return a.retype(ctx, column, to, value, d.Type)
 }

@@ -225,6 +225,9 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		input, _ := textVolatility(to)
 		c.Volatility = max(output, input)
 		base := to.WithTypmod(-1)
+		if to.Elem != nil && to.Elem.fieldsDecideInput() {
+			base = to
+		}
 		explicit = truncatesText
 		c.eval = func(ctx *Context, d Datum) (Datum, error) {
 			return parseFor(ctx, base, from.Text(ctx, d), explicit)

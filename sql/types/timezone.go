@@ -178,6 +178,9 @@ func posixZone(s string) (*time.Location, error) {
 	if summer == "" {
 		return time.FixedZone(standard, -west), nil
 	}
+	if max(west, -west, summerWest, -summerWest) > 86400 {
+		return nil, pgerror.Unsupported("summer time in a zone that is more than a day from UTC")
+	}
 	if rules != "" {
 		if err := checkChanges(s, rules, max(west, -west, summerWest, -summerWest)); err != nil {
 			return nil, err

@@ -213,3 +213,17 @@ func TestDateStyles(t *testing.T) {
 		}
 	})
 }
+
+// TestIntervalFields reads a bare number, whose unit can depend on the fields of the type, in each way.
+func TestIntervalFields(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		for i, fields := range split("year¦month¦day¦hour¦minute¦day to hour¦hour to minute¦second(1)") {
+			c.execute(fmt.Sprintf(`CREATE DOMAIN d%d AS interval %s;
+				CREATE FUNCTION f%[1]d(x text) RETURNS text LANGUAGE plpgsql AS $$
+				DECLARE v interval %[2]s := x; BEGIN RETURN v; END $$`, i, fields))
+			for _, use := range []string{"'5'::d%d", "'{5}'::d%d[]", "'{5}'::text::d%d[]", "f%d('5')"} {
+				c.compare("SELECT "+fmt.Sprintf(use, i)+" -- "+fields, 1)
+			}
+		}
+	})
+}
