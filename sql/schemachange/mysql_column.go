@@ -163,7 +163,9 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 	var value plan.Scalar
 	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
 		value = &plan.Variable{ID: plan.ColumnID(column.ID), T: from}
-		if before.IsYear() && mysqltypes.ClassOf(to) == mysqltypes.String { // The year 0 becomes '0000', and not '0'.
+		class := mysqltypes.ClassOf(to)
+		isString := (class == mysqltypes.String || class == mysqltypes.Binary) && !d.Declared.Type.HasMembers()
+		if before.IsYear() && isString { // The year 0 becomes '0000', and not '0'.
 			f, err := types.ResolveFunction(mysqltypes.String.Converter(), []*types.T{before.Mark(from)}, nil, false)
 			if err != nil {
 				return err

@@ -209,8 +209,11 @@ func (t *jsonTable) column(level string, column *pg.JsonTableColumn) parser.Expr
 	if column.Coltype == pg.JsonTableColumnType_JTC_EXISTS {
 		e.Op = pg.JsonExprOp_JSON_EXISTS_OP
 		to := t.typeOf(column)
-		if len(to.Modifiers) > 0 || last(to.Names) == "name" { // A cast would give another result than PostgreSQL.
-			t.c.unsupported("an EXISTS column of the type name or of a type with a length", column.Location)
+		isShort := slices.ContainsFunc(column.TypeName.GetTypmods(), func(n *pg.Node) bool {
+			return int(n.GetAConst().GetIval().GetIval()) < len("false")
+		})
+		if isShort || last(to.Names) == "name" { // A cast would give another result than PostgreSQL.
+			t.c.unsupported("an EXISTS column of the type name or of fewer than five characters", column.Location)
 		}
 		return castTo(t.c.jsonQuery(e, columnNamed(level, "item"), path, t.passing()), to)
 	}

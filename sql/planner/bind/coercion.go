@@ -82,6 +82,9 @@ func (b *binder) coerce(
 		if !b.mayCastThroughText(context) {
 			return nil, false, nil
 		}
+		if to.OID == types.IntervalOID && to.Typmod >= 0 { // Its fields apply only after the text has been read.
+			return b.coerce(castThroughText(s, types.Interval), to, context, at)
+		}
 		result, err = b.checked(castThroughText(s, to), to)
 		return result, err == nil, err
 	}

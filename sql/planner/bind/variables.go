@@ -282,16 +282,7 @@ func (b *binder) withVariablePart(value plan.Scalar, at parser.Position) (plan.S
 func castThroughText(s plan.Scalar, to *types.T) plan.Scalar {
 	from := s.Type()
 	cast := types.NewCast(from, to, func(ctx *types.Context, d types.Datum) (types.Datum, error) {
-		text := from.Text(ctx, d)
-		if to.OID == types.IntervalOID && to.Domain == 0 { // Its fields apply only after the text has been read.
-			whole, err := types.Parse(ctx, types.Interval, text)
-			if err != nil {
-				return whole, err
-			}
-			fit, _ := types.FindCast(types.Interval, to, types.AssignmentCast)
-			return fit.Eval(ctx, whole)
-		}
-		return types.Parse(ctx, to, text)
+		return types.Parse(ctx, to, from.Text(ctx, d))
 	})
 	cast.Volatility = 's'
 	return &plan.Cast{Input: s, Cast: cast, Implicit: true}

@@ -224,6 +224,7 @@ func TestIntervalFields(t *testing.T) {
 			for _, use := range []string{"'5'::d%d", "'{5}'::d%d[]", "'{5}'::text::d%d[]", "f%d('5')"} {
 				c.compare("SELECT "+fmt.Sprintf(use, i)+" -- "+fields, 1)
 			}
+			c.compare("SELECT * FROM xmltable('/r' PASSING '<r><a>5</a></r>' COLUMNS a interval "+fields+")", 1)
 		}
 	})
 }

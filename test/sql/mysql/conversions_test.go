@@ -196,6 +196,6 @@ func TestYearZeroSurvivesModify(t *testing.T) {
 	compareGenerated(t, []string{
 		"CREATE TABLE years (y YEAR)", "INSERT INTO years VALUES (0), (2000), (NULL)",
 		"ALTER TABLE years MODIFY y CHAR(4)", "SELECT y FROM years", "ALTER TABLE years MODIFY y YEAR",
-		"SELECT y + 0 AS y FROM years",
+		"SELECT y + 0 AS y FROM years", "ALTER TABLE years MODIFY y VARBINARY(4)", "SELECT HEX(y) AS y FROM years",
 	})
 }
