@@ -131,7 +131,8 @@ func (b *binder) castTo(
 	case *plan.Constant:
 		if from.OID == types.UnknownOID {
 			read := to
-			if isStoredAssignment && to.OID == types.IntervalOID {
+			ofDomain := to.Elem != nil && to.Elem.Domain != 0 && to.Elem.OID == types.IntervalOID
+			if isStoredAssignment && (to.OID == types.IntervalOID || ofDomain) {
 				// The fields of an interval decide how it is read: '1' is an hour in a column of interval hour.
 				k, err := b.literal(x, to, types.ExplicitCast, at)
 				return k, err == nil, err

@@ -224,6 +224,8 @@ func TestIntervalFields(t *testing.T) {
 			for _, use := range []string{"'5'::d%d", "'{5}'::d%d[]", "'{5}'::text::d%d[]", "f%d('5')"} {
 				c.compare("SELECT "+fmt.Sprintf(use, i)+" -- "+fields, 1)
 			}
+			c.execute(fmt.Sprintf("CREATE TABLE t%d (k d%[1]d[] DEFAULT '{5}')", i))
+			c.compare(fmt.Sprintf("INSERT INTO t%d DEFAULT VALUES RETURNING k", i), 1)
 			c.compare("SELECT * FROM xmltable('/r' PASSING '<r><a>5</a></r>' COLUMNS a interval "+fields+")", 1)
 		}
 	})
