@@ -245,23 +245,16 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	if d.store != nil {
 		d.store.implyUnwritten(s)
 	}
-	if name, ok := d.trace.mergedName(s); ok {
-		d.text(types.QuoteIdentifier(name))
+	if name, ok := d.mergedColumnName(s); ok {
+		d.text(name)
 		return
-	}
-	if _, isColumn := s.(*plan.Variable); !isColumn {
-		if name, ok := d.trace.nameOf(s); ok {
-			d.text(d.printer.columnName(name))
-			return
-		}
 	}
 	switch x := s.(type) {
 	case *plan.Constant:
-		if isUnknown(x) && x.T.ExplicitCollation {
-			d.text("(")
-			defer d.text(" COLLATE " + d.collationName(x.T.Collation) + ")")
-		}
+		before, after := d.collateClause(x)
+		d.text(before)
 		d.constant(x, true)
+		d.text(after)
 	case *plan.Variable:
 		if d.trace != nil && slices.Contains(d.trace.anyValues, x) {
 			d.text("pg_catalog." + mysqltypes.Prefix + "any_value(")
@@ -536,6 +529,14 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 	if typed && label {
 		d.text("::" + name)
 	}
+}
+
+// collateClause returns the text around an untyped literal that has a COLLATE clause, and nothing for another constant.
+func (d *deparser) collateClause(k *plan.Constant) (before, after string) {
+	if !isUnknown(k) || !k.T.ExplicitCollation {
+		return "", ""
+	}
+	return "(", " COLLATE " + d.collationName(k.T.Collation) + ")"
 }
 
 // tableOID prints the column tableoid of a FROM item.

@@ -116,6 +116,18 @@ func (t *trace) nameOf(v plan.Scalar) (columnName, bool) {
 	return n, ok
 }
 
+// mergedColumnName returns the text for a column of USING that is computed, if a name can stand for it.
+func (d *deparser) mergedColumnName(s plan.Scalar) (string, bool) {
+	if name, ok := d.trace.mergedName(s); ok {
+		return types.QuoteIdentifier(name), true
+	}
+	name, ok := d.trace.nameOf(s)
+	if _, isColumn := s.(*plan.Variable); isColumn || !ok {
+		return "", false
+	}
+	return d.printer.columnName(name), true
+}
+
 // throughAlias returns the value for a reference to x, a column of r. If x is a merged column and r is the alias of a
 // join, that is a copy for which nameOf returns the name. t may be nil.
 func (t *trace) throughAlias(x plan.Scalar, r *relation, name string) plan.Scalar {

@@ -372,13 +372,11 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		if isUnknown(k) { // It must match the item of the select list, which is printed as a text.
 			t = types.Text
 		}
-		if isUnknown(k) && k.T.ExplicitCollation {
-			p.text("(")
-			defer p.text(" COLLATE " + p.collationName(k.T.Collation) + ")")
-		}
+		before, after := p.collateClause(k)
+		p.text(before)
 		// A bare number would be read as a position in the select list.
 		p.constant(k, false)
-		p.text("::" + p.typeName(t))
+		p.text("::" + p.typeName(t) + after)
 		return
 	}
 	if isSignedConstant(s) {

@@ -242,10 +242,11 @@ func (c *Class) Supports(t *types.T, operator *types.Overload, operand *types.T)
 	if c.Method.IsVector() || !c.knows(operator) {
 		return false
 	}
-	if _, ok := c.codecFor(t).(trigramCodec); ok && operator.Args[0].OID == types.CitextOID {
-		return c.codecFor(t).supports("~~*", operand) // All its operators ignore case.
+	codec := c.codecFor(t)
+	if _, ok := codec.(trigramCodec); ok && operator.Args[0].OID == types.CitextOID {
+		return codec.supports("~~*", operand) // All its operators ignore case.
 	}
-	return c.codecFor(t).supports(operator.Name, operand)
+	return codec.supports(operator.Name, operand)
 }
 
 // SupportsComparison is Supports for two values of the type t, if ComparesValues is true.
