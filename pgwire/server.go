@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/session/audit"
+	"github.com/cairndb/cairn/sql/gateway/audit"
 )
 
 // Config configures a Server. The server calls the functions for each connection, so their results may change.

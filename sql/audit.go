@@ -2,9 +2,9 @@ package sql
 
 import (
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/audit"
 )
 
 // auditLog writes the audit records of a session. An action is recorded before it is taken, so that neither an error

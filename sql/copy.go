@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs/transfer"
@@ -11,7 +12,6 @@ import (
 	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )

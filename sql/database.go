@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/monitor"
-	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // vacateTimeout is how long DROP DATABASE waits for other sessions to disconnect, as in PostgreSQL.

@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only

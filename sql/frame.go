@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/admission"
+	"github.com/cairndb/cairn/sql/gateway/rolebudget"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
-	"github.com/cairndb/cairn/sql/session/admission"
-	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/gateway/backstop"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/backstop"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )

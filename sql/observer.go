@@ -5,12 +5,12 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/querystats"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/monitor"
-	"github.com/cairndb/cairn/sql/session/querystats"
-	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/settings"
 )
 
 // observer measures the statements that the client sends, for the statistics, the metrics and the log. A measurement

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/sql/gateway/querystats"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/session/querystats"
-	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/gateway/outcome"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/outcome"
-	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/monitor"
-	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/sql/session/asof"
+	"github.com/cairndb/cairn/sql/parser/asof"
 )
 
 func branchCommand() *cobra.Command {

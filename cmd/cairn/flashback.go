@@ -15,7 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/session/asof"
+	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/types"
 )
 

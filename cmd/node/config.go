@@ -20,7 +20,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/sql/session/backstop"
+	"github.com/cairndb/cairn/sql/gateway/backstop"
 )
 
 // Version is Cairn's release version. It is part of the source, so that it does not depend on how the binary is built.

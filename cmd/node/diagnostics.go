@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/session/peer"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 )
 
 // diagnostic is a file of "cairn debug zip". Operators share the archive, so no file may contain row data, the text of

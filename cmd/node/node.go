@@ -48,11 +48,11 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	_ "github.com/cairndb/cairn/sql/feature/builtin"
+	"github.com/cairndb/cairn/sql/gateway/admission"
+	"github.com/cairndb/cairn/sql/gateway/audit"
+	"github.com/cairndb/cairn/sql/gateway/backstop"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/admission"
-	"github.com/cairndb/cairn/sql/session/audit"
-	"github.com/cairndb/cairn/sql/session/backstop"
 	"github.com/cairndb/cairn/txn"
 )
 

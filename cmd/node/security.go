@@ -18,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/session/audit"
+	"github.com/cairndb/cairn/sql/gateway/audit"
 )
 
 // security is the content of the files that decide who may connect. It is immutable; a reload replaces it.

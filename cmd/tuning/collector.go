@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 
-	"github.com/cairndb/cairn/sql/session/backstop"
+	"github.com/cairndb/cairn/sql/gateway/backstop"
 )
 
 // smallCache is the --cache size in bytes below which the node assumes that memory is scarce.

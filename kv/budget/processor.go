@@ -6,7 +6,7 @@ import (
 )
 
 // Meter charges the processor time of a statement or a request to the budget of a role. It travels in their context.
-// Package sql/session/rolebudget implements it. It is safe for concurrent use.
+// Package sql/gateway/rolebudget implements it. It is safe for concurrent use.
 type Meter interface {
 	// Role returns the ID of the role, or 0 if it has no budget.
 	Role() uint32

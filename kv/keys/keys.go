@@ -104,7 +104,7 @@ var (
 	AdvisoryPrefix = []byte("\x03advisory/")
 	// PreparedPrefix + the name of PREPARE TRANSACTION → the transaction and its owner (package sql).
 	PreparedPrefix = []byte("\x03prepared/")
-	// ShownTransactionPrefix and TransactionOutcomePrefix hold the records of sql/session/outcome by transaction ID.
+	// ShownTransactionPrefix and TransactionOutcomePrefix hold the records of sql/gateway/outcome by transaction ID.
 	ShownTransactionPrefix   = []byte("\x03xid-shown/")
 	TransactionOutcomePrefix = []byte("\x03xid-outcome/")
 )

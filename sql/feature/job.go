@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

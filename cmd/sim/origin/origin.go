@@ -21,7 +21,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
 )
 
 // Source names a database, either in a backup or in a running cluster. The zero value names none.

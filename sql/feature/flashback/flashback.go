@@ -9,9 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/asof"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
 )

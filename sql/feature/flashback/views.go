@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/session/asof"
+	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/types"
 )
 

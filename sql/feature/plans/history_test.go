@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/gateway/querystats"
 	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/gateway/querystats"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/planner/hint"
-	"github.com/cairndb/cairn/sql/session/querystats"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/gateway/querystats"
 )
 
 // A plan has regressed if its executions since it replaced another take regressionFactor times as long as the other's,

@@ -6,11 +6,11 @@ import (
 	"context"
 	"io"
 
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/session/copyio"
-	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
 )

@@ -9,14 +9,14 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
+	"github.com/cairndb/cairn/sql/bulkio/parquetio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
-	"github.com/cairndb/cairn/sql/jobs/parquetio"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/copyio"
 )
 
 // inputFiles are the files of an import, in one directory.

@@ -6,12 +6,12 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/copyio"
 )
 
 // taskBytes is the size of the files of one task, unless that would leave nodes idle. A task sorts its index entries,

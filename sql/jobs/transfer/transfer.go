@@ -18,13 +18,13 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/bulkio/copyio"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/session/peer"
+	"github.com/cairndb/cairn/sql/gateway/peer"
 )
 
 // Monitor implements the methods of types.SessionFunctions and catalog.SessionState that concern other sessions.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
-	"github.com/cairndb/cairn/sql/jobs/parquetio"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
+	"github.com/cairndb/cairn/sql/bulkio/parquetio"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/stream/timeline"

@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/asof"
 	"github.com/cairndb/cairn/sql/stream/timeline"
 )
 

@@ -21,7 +21,7 @@ var clockRules = []struct {
 		[]string{
 			"kv/hlc/clock.go", "sql/types/context.go",
 			// Nothing depends on these being right.
-			"sql/exec/scancache/segment.go", "sql/session/querystats/contention.go", "sql/table/rowenc/large.go",
+			"sql/exec/scancache/segment.go", "sql/gateway/querystats/contention.go", "sql/table/rowenc/large.go",
 			"sql/types/extension/pgcrypto/pgp_message.go",
 		},
 	},

@@ -46,35 +46,35 @@ var allowed = map[string][]string{
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
 		"kv/eventlog", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror",
-		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/session/admission", "sql/session/copyio",
-		"sql/session/peer", "sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
+		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/gateway/admission", "sql/bulkio/copyio",
+		"sql/gateway/peer", "sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
 	},
 	"sql/feature/branches": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/types",
 	},
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
-		"sql/pgerror", "sql/session/peer", "sql/types", "txn",
+		"sql/pgerror", "sql/gateway/peer", "sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
 	"sql/feature/flashback": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/types", "sql/types/functions",
 	},
 	"sql/feature/freespace": {
 		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
 	},
 	"sql/feature/inspect": {
-		"sql/catalog", "sql/feature", "sql/pgerror", "sql/session/peer", "sql/table/rowenc", "sql/types", "txn",
+		"sql/catalog", "sql/feature", "sql/pgerror", "sql/gateway/peer", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/feature/plans": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
-		"sql/planner/hint", "sql/session/peer", "sql/session/querystats", "sql/types", "txn",
+		"sql/planner/hint", "sql/gateway/peer", "sql/gateway/querystats", "sql/types", "txn",
 	},
 	"sql/feature/subscriptions": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/bulkio/copyio", "sql/gateway/peer",
 		"sql/stream/subscription", "sql/types", "txn",
 	},
 	"sql/jobs": {"sql/pgerror", "txn"},
@@ -83,23 +83,23 @@ var allowed = map[string][]string{
 	},
 	"sql/jobs/backup": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
-		"sql/jobs/backup/archive", "sql/jobs/objectstore", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/jobs/backup/archive", "sql/bulkio/objectstore", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/stream/changefeed", "sql/stream/timeline", "sql/types", "txn",
 	},
-	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror", "sql/stream/timeline"},
+	"sql/jobs/backup/archive": {"sql/bulkio/objectstore", "sql/pgerror", "sql/stream/timeline"},
 	"sql/jobs/consistency": {
 		"sql/catalog", "sql/exec", "sql/feature", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/jobs/cron": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/planner/bind",
-		"sql/session/settings", "sql/types", "txn",
+		"sql/settings", "sql/types", "txn",
 	},
-	"sql/jobs/objectstore": {"sql/pgerror"},
-	"sql/jobs/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
+	"sql/bulkio/objectstore": {"sql/pgerror"},
+	"sql/bulkio/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
 	"sql/jobs/transfer": {
-		"kv/retention", "sql/catalog", "sql/feature", "sql/jobs", "sql/jobs/objectstore", "sql/jobs/parquetio",
-		"sql/parser", "sql/pgerror", "sql/schemachange", "sql/session/copyio", "sql/table/rowenc", "sql/types",
+		"kv/retention", "sql/catalog", "sql/feature", "sql/jobs", "sql/bulkio/objectstore", "sql/bulkio/parquetio",
+		"sql/parser", "sql/pgerror", "sql/schemachange", "sql/bulkio/copyio", "sql/table/rowenc", "sql/types",
 		"sql/types/vector", "txn",
 	},
 	"sql/jobs/ttl": {
@@ -145,12 +145,12 @@ var allowed = map[string][]string{
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/session/admission":  {"kv"},
-	"sql/session/asof":       {"sql/pgerror", "sql/types"},
-	"sql/session/audit":      {"sql/pgerror"},
-	"sql/session/rolebudget": {"sql/catalog", "sql/exec", "sql/session/settings"},
-	"sql/session/copyio": {
-		"sql/catalog", "sql/parser", "sql/pgerror", "sql/session/settings", "sql/types", "sql/types/charset",
+	"sql/gateway/admission":  {"kv"},
+	"sql/parser/asof":        {"sql/pgerror", "sql/types"},
+	"sql/gateway/audit":      {"sql/pgerror"},
+	"sql/gateway/rolebudget": {"sql/catalog", "sql/exec", "sql/settings"},
+	"sql/bulkio/copyio": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/settings", "sql/types", "sql/types/charset",
 		"sql/types/vector",
 	},
 	"sql/session/introspect": {
@@ -158,24 +158,24 @@ var allowed = map[string][]string{
 		"sql/table/partition", "sql/types", "sql/types/textsearch",
 	},
 	"sql/session/monitor": {
-		"sql/session/rolebudget",
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/session/peer",
-		"sql/session/querystats", "sql/table/rowenc", "sql/types",
+		"sql/gateway/rolebudget",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/gateway/peer",
+		"sql/gateway/querystats", "sql/table/rowenc", "sql/types",
 	},
-	"sql/session/backstop": {"sql/jobs", "sql/types/limit"},
-	"sql/session/outcome":  {"sql/pgerror", "txn"},
-	"sql/session/peer": {
-		"sql/session/rolebudget",
-		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify", "txn",
+	"sql/gateway/backstop": {"sql/jobs", "sql/types/limit"},
+	"sql/gateway/outcome":  {"sql/pgerror", "txn"},
+	"sql/gateway/peer": {
+		"sql/gateway/rolebudget",
+		"sql/catalog", "sql/exec", "sql/gateway/querystats", "sql/stream/notify", "txn",
 	},
-	"sql/session/querystats": {},
-	"sql/session/settings": {
+	"sql/gateway/querystats": {},
+	"sql/settings": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/types", "sql/types/charset",
 	},
 	"sql/stream/changefeed": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
-		"sql/jobs/objectstore", "sql/jobs/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
-		"sql/session/asof", "sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types",
+		"sql/bulkio/objectstore", "sql/bulkio/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
+		"sql/parser/asof", "sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types",
 		"sql/types/functions", "sql/types/vector", "txn",
 	},
 	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},

@@ -30,7 +30,7 @@ from pg_amproc p join pg_opfamily f on f.oid = amprocfamily where opfmethod = 40
 select m[1], m[2] from regexp_matches(shared_file('errcodes.txt'), '^(\w{5}) +E +\w+ +(\w+)', 'gn') m;
 select '72000', 'snapshot_too_old'; -- Version 17 has removed this error, which Cairn raises.
 
--- Table: sql/session/settings/settings.tsv
+-- Table: sql/settings/settings.tsv
 -- The file chooses the parameters and their defaults, which are its first two fields.
 load 'plpgsql';
 select f[1], f[2], case

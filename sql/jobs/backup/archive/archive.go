@@ -23,7 +23,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/bulkio/objectstore"
 )
 
 // Segment is a part of a continuous archive, with the changes of a cluster in (Start, End]. It has the files of a

@@ -13,8 +13,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/session/querystats"
-	"github.com/cairndb/cairn/sql/session/rolebudget"
+	"github.com/cairndb/cairn/sql/gateway/querystats"
+	"github.com/cairndb/cairn/sql/gateway/rolebudget"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/txn"
 )
