@@ -135,7 +135,7 @@ test.long: deps build ## run all tests at full length, with a new seed (SEED=...
 	@export CAIRN_SEED=$${CAIRN_SEED:-$$(date +%s)}; echo "SEED=$$CAIRN_SEED repeats this run."; \
 	  $(call run-tests,Long tests,./test/... ./...)
 
-RACE_SQL := ./pgwire/... ./sql ./sql/catalog ./sql/exec ./sql/jobs ./sql/jobs/consistency ./sql/jobs/vacuum
+RACE_SQL := ./pgwire/... ./sql ./sql/catalog ./sql/exec ./sql/jobs ./sql/feature/consistency ./sql/vacuum
 test.long-race: deps build ## also run the slower tests and the concurrent packages of SQL with the race detector
 	@$(call run-tests,Race detector,$(RACE) $(RACE_SQL)) -race
 

@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 

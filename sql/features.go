@@ -7,15 +7,15 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/feature/plans"
 	"github.com/cairndb/cairn/sql/gateway/audit"
-	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/plans"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vacuum"
 	"github.com/cairndb/cairn/txn"
 )
 

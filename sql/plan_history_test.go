@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/sql/feature/plans"
+	"github.com/cairndb/cairn/sql/session/plans"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 

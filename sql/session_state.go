@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/settings"
-	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/stream/subscription"
 )
 

@@ -118,7 +118,7 @@ bench.notifications: ## measure the time from a commit to a listener on another 
 	$(GO) test -run '^$$' -bench NotificationLatency -benchtime 2000x ./test/cluster
 
 bench.analysis: ## measure client latency during ANALYZE
-	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql/jobs/vacuum
+	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql/vacuum
 
 bench.dialects: build ## compare the speed of the MySQL and PostgreSQL dialects
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/sql/mysql

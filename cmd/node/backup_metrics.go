@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/cairndb/cairn/sql/jobs/backup"
+	"github.com/cairndb/cairn/sql/feature/backup"
 	"github.com/cairndb/cairn/txn"
 )
 

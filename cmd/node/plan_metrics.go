@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/feature/plans"
+	"github.com/cairndb/cairn/sql/session/plans"
 )
 
 // registerPlanMetrics adds the metrics of pins and of the plan history.

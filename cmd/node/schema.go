@@ -6,9 +6,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/feature/ttl"
 	"github.com/cairndb/cairn/sql/jobs/cron"
-	"github.com/cairndb/cairn/sql/jobs/ttl"
-	"github.com/cairndb/cairn/sql/jobs/vacuum"
+	"github.com/cairndb/cairn/sql/vacuum"
 )
 
 // schemaInterval is how often a node checks whether the schema has changed.

@@ -4,8 +4,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature/ttl"
 	"github.com/cairndb/cairn/sql/gateway/admission"
-	"github.com/cairndb/cairn/sql/jobs/ttl"
 )
 
 // sqlMetrics are the histograms that the SQL layer updates.

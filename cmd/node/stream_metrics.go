@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/stream/changefeed"
-	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/feature/changefeed"
+	"github.com/cairndb/cairn/sql/session/replication"
 )
 
 const streamCheckInterval = 5 * time.Second

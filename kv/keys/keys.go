@@ -81,14 +81,14 @@ var (
 	// JobStatePrefix holds the checkpoints of running jobs, and JobHistoryPrefix the records of finished ones.
 	JobStatePrefix   = []byte("\x03job-state/")
 	JobHistoryPrefix = []byte("\x03job-history/")
-	// SchedulePrefix holds the schedules of sql/jobs/backup by name.
+	// SchedulePrefix holds the schedules of sql/feature/backup by name.
 	SchedulePrefix = []byte("\x03schedule/")
 	// CoveragePrefix holds, by location, the times that backups cover (sql/catalog.BackupCoverage).
 	CoveragePrefix = []byte("\x03backup-coverage/")
 	// Timeline and PastTimelines hold the cluster's history (sql/stream/timeline).
 	Timeline      = []byte("\x03timeline")
 	PastTimelines = []byte("\x03timeline/past")
-	// SlotPrefix holds the replication slots of sql/stream/replication by name.
+	// SlotPrefix holds the replication slots of sql/session/replication by name.
 	SlotPrefix = []byte("\x03slot/")
 	// SubscriptionPrefix holds the positions, tables and conflicts of sql/stream/subscription.
 	SubscriptionPrefix = []byte("\x03subscription/")
@@ -98,7 +98,7 @@ var (
 	ProtectionPrefix = []byte("\x03protect/")
 	// StatisticsPrefix holds the table statistics of sql/catalog.
 	StatisticsPrefix = []byte("\x03statistics/")
-	// PlanHistoryPrefix holds the history of statements and their plans (sql/feature/plans).
+	// PlanHistoryPrefix holds the history of statements and their plans (sql/session/plans).
 	PlanHistoryPrefix = []byte("\x03plan-history/")
 	// AdvisoryPrefix is the prefix of advisory locks. Its keys have intents but never values. See Advisory.
 	AdvisoryPrefix = []byte("\x03advisory/")

@@ -37,7 +37,7 @@ const First Version = 25
 
 // Results is the last version that has changed the result of an immutable function or operator, the rules of time zones
 // or the properties of characters. When a cluster reaches it, the older indexes that hold such results are rebuilt; see
-// sql/jobs/vacuum/upgrade.go.
+// sql/vacuum/upgrade.go.
 const Results Version = 26
 
 // Binary is the range of cluster versions that a binary supports.

@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
-	"github.com/cairndb/cairn/sql/jobs/backup"
+	"github.com/cairndb/cairn/sql/feature/backup"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"

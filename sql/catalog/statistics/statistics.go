@@ -4,7 +4,7 @@
 //	rows of a table, all or a sample → Collector → Table → sql/catalog stores it
 //	                                                     → sql/planner/opt estimates with it
 //
-// The package performs no I/O: sql/jobs/analyze reads the rows, and sql/catalog stores the result. A Table is
+// The package performs no I/O: sql/vacuum/analyze reads the rows, and sql/catalog stores the result. A Table is
 // immutable, so plans and sessions can share it. A "share" is a fraction of rows, from 0 to 1.
 package statistics
 

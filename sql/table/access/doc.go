@@ -1,6 +1,6 @@
 // Package access implements the index access methods. An access method maps a row to the keys of its index entries,
 // and a condition to the spans of keys that can match it. The package does no I/O: sql/exec writes and reads the
-// entries, sql/schemachange backfills them, and sql/jobs/consistency verifies them.
+// entries, sql/schemachange backfills them, and sql/feature/consistency verifies them.
 //
 // There are three ways to store an index, whichever Method was declared:
 //

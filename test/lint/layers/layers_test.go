@@ -55,7 +55,7 @@ var allowed = map[string][]string{
 	},
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/feature/transfer", "sql/table/rowenc",
 		"sql/pgerror", "sql/gateway/peer", "sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
@@ -69,7 +69,7 @@ var allowed = map[string][]string{
 	"sql/feature/inspect": {
 		"sql/catalog", "sql/feature", "sql/pgerror", "sql/gateway/peer", "sql/table/rowenc", "sql/types", "txn",
 	},
-	"sql/feature/plans": {
+	"sql/session/plans": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
 		"sql/planner/hint", "sql/gateway/peer", "sql/gateway/querystats", "sql/types", "txn",
 	},
@@ -78,16 +78,16 @@ var allowed = map[string][]string{
 		"sql/stream/subscription", "sql/types", "txn",
 	},
 	"sql/jobs": {"sql/pgerror", "txn"},
-	"sql/jobs/analyze": {
+	"sql/vacuum/analyze": {
 		"sql/catalog", "sql/catalog/statistics", "sql/jobs", "sql/table/rowenc", "sql/types", "txn",
 	},
-	"sql/jobs/backup": {
+	"sql/feature/backup": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
-		"sql/jobs/backup/archive", "sql/bulkio/objectstore", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
-		"sql/stream/changefeed", "sql/stream/timeline", "sql/types", "txn",
+		"sql/feature/backup/archive", "sql/bulkio/objectstore", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
+		"sql/feature/changefeed", "sql/stream/timeline", "sql/types", "txn",
 	},
-	"sql/jobs/backup/archive": {"sql/bulkio/objectstore", "sql/pgerror", "sql/stream/timeline"},
-	"sql/jobs/consistency": {
+	"sql/feature/backup/archive": {"sql/bulkio/objectstore", "sql/pgerror", "sql/stream/timeline"},
+	"sql/feature/consistency": {
 		"sql/catalog", "sql/exec", "sql/feature", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
 	},
@@ -97,17 +97,17 @@ var allowed = map[string][]string{
 	},
 	"sql/bulkio/objectstore": {"sql/pgerror"},
 	"sql/bulkio/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
-	"sql/jobs/transfer": {
+	"sql/feature/transfer": {
 		"kv/retention", "sql/catalog", "sql/feature", "sql/jobs", "sql/bulkio/objectstore", "sql/bulkio/parquetio",
 		"sql/parser", "sql/pgerror", "sql/schemachange", "sql/bulkio/copyio", "sql/table/rowenc", "sql/types",
 		"sql/types/vector", "txn",
 	},
-	"sql/jobs/ttl": {
+	"sql/feature/ttl": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror",
 		"sql/schemachange", "sql/types", "txn",
 	},
-	"sql/jobs/vacuum": {
-		"sql/catalog", "sql/exec", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror",
+	"sql/vacuum": {
+		"sql/catalog", "sql/exec", "sql/feature", "sql/jobs", "sql/vacuum/analyze", "sql/parser", "sql/pgerror",
 		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/table/access", "sql/types", "txn",
 	},
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres/...", "sql/pgerror", "sql/types/..."},
@@ -172,14 +172,14 @@ var allowed = map[string][]string{
 	"sql/settings": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/types", "sql/types/charset",
 	},
-	"sql/stream/changefeed": {
+	"sql/feature/changefeed": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/bulkio/objectstore", "sql/bulkio/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
 		"sql/parser/asof", "sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types",
 		"sql/types/functions", "sql/types/vector", "txn",
 	},
 	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},
-	"sql/stream/replication": {
+	"sql/session/replication": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror",
 		"sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types", "txn",
 	},

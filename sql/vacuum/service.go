@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/analyze"
+	"github.com/cairndb/cairn/sql/vacuum/analyze"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -7,10 +7,10 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/table/access"
+	"github.com/cairndb/cairn/sql/vacuum/analyze"
 )
 
 // usesSegments reports whether a table has an index that VACUUM cleans.

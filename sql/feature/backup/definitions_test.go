@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/cairndb/cairn/sql/stream/changefeed"
+	"github.com/cairndb/cairn/sql/feature/changefeed"
 	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/jobs/backup/archive"
-	"github.com/cairndb/cairn/sql/stream/changefeed"
+	"github.com/cairndb/cairn/sql/feature/backup/archive"
+	"github.com/cairndb/cairn/sql/feature/changefeed"
 	"github.com/cairndb/cairn/txn"
 )
 

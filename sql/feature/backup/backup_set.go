@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/feature/backup/archive"
 )
 
 // backupSet is what a restore reads: a chain of backups, followed by the segments that lead on to the restored time.
