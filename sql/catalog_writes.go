@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/system/pgcatalog"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/incremental"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/incremental"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

@@ -3,7 +3,7 @@ package catalog
 import "context"
 
 // Incremental describes a materialized view that the writers of its base tables keep up to date. Package
-// sql/table/incremental explains what such a view stores. The value is replaced, never changed in place.
+// sql/planner/incremental explains what such a view stores. The value is replaced, never changed in place.
 type Incremental struct {
 	// Tables has the table of each reference in the query's FROM clause, from left to right.
 	Tables []ID `json:"tables"`

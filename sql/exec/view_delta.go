@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/incremental"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/incremental"
 	"github.com/cairndb/cairn/sql/types"
 )
 

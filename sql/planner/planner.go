@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/incremental"
 	"github.com/cairndb/cairn/sql/planner/opt"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/incremental"
 )
 
 // Build plans a parser.Query, *parser.Insert, *parser.Update, *parser.Delete or *parser.Merge. Except for those of the

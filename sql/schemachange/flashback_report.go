@@ -7,7 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
+	"github.com/cairndb/cairn/sql/system/pgcatalog"
 )
 
 // FlashbackReport describes the effect of a flashback.

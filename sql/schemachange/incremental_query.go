@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/bind"
-	"github.com/cairndb/cairn/sql/table/incremental"
+	"github.com/cairndb/cairn/sql/planner/incremental"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )

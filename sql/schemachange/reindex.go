@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/system/pgcatalog"
 )
 
 // REINDEX writes an index again from the rows of its table, under a new index ID, and has the old entries deleted

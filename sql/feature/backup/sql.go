@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/feature/backup/archive"
 	"github.com/cairndb/cairn/sql/parser/asof"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -12,11 +12,11 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -3,8 +3,8 @@ package cairnviews
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 )
 
 func init() {

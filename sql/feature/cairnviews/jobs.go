@@ -6,10 +6,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/feature/transfer"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 

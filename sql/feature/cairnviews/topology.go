@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )

@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/stream/subscription"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/planner/incremental"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/incremental"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/system/pgcatalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -41,40 +41,40 @@ var allowed = map[string][]string{
 	"sql/catalog/statistics": {"sql/types"},
 	"sql/exec": {
 		"sql/catalog", "sql/exec/scancache", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/access",
-		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types", "sql/types/vector", "txn",
+		"sql/planner/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types", "sql/types/vector", "txn",
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
-		"kv/eventlog", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror",
+		"kv/eventlog", "sql/catalog", "sql/system/systemtable", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror",
 		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/gateway/admission", "sql/bulkio/copyio",
 		"sql/gateway/peer", "sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
 	},
 	"sql/feature/branches": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/types",
 	},
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/feature/transfer", "sql/table/rowenc",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/jobs", "sql/feature/transfer", "sql/table/rowenc",
 		"sql/pgerror", "sql/gateway/peer", "sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
 	"sql/feature/flashback": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/types", "sql/types/functions",
 	},
 	"sql/feature/freespace": {
-		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
+		"sql/system/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
 	},
 	"sql/feature/inspect": {
 		"sql/catalog", "sql/feature", "sql/pgerror", "sql/gateway/peer", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/session/plans": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
 		"sql/planner/hint", "sql/gateway/peer", "sql/gateway/querystats", "sql/types", "txn",
 	},
 	"sql/feature/subscriptions": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/bulkio/copyio", "sql/gateway/peer",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/parser", "sql/bulkio/copyio", "sql/gateway/peer",
 		"sql/stream/subscription", "sql/types", "txn",
 	},
 	"sql/jobs": {"sql/pgerror", "txn"},
@@ -82,7 +82,7 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/catalog/statistics", "sql/jobs", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/feature/backup": {
-		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
+		"kv/retention", "sql/catalog", "sql/system/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/feature/backup/archive", "sql/bulkio/objectstore", "sql/pgerror", "sql/schemachange", "sql/parser/asof",
 		"sql/feature/changefeed", "sql/stream/timeline", "sql/types", "txn",
 	},
@@ -92,7 +92,7 @@ var allowed = map[string][]string{
 		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/jobs/cron": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/planner/bind",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/planner/bind",
 		"sql/settings", "sql/types", "txn",
 	},
 	"sql/bulkio/objectstore": {"sql/pgerror"},
@@ -103,7 +103,7 @@ var allowed = map[string][]string{
 		"sql/types/vector", "txn",
 	},
 	"sql/feature/ttl": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror",
+		"sql/catalog", "sql/system/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror",
 		"sql/schemachange", "sql/types", "txn",
 	},
 	"sql/vacuum": {
@@ -114,7 +114,7 @@ var allowed = map[string][]string{
 	"sql/pgerror":    {},
 	"sql/planner": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/opt", "sql/planner/plan",
-		"sql/table/incremental",
+		"sql/planner/incremental",
 	},
 	"sql/planner/advisor": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner", "sql/planner/bind", "sql/planner/explain",
@@ -122,7 +122,7 @@ var allowed = map[string][]string{
 	},
 	"sql/planner/bind": {
 		"sql/planner/hint",
-		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/incremental", "sql/table/rowenc",
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/planner/incremental", "sql/table/rowenc",
 		"sql/types/...",
 	},
 	"sql/planner/explain": {"sql/catalog", "sql/planner/bind", "sql/planner/plan", "sql/types"},
@@ -143,7 +143,7 @@ var allowed = map[string][]string{
 	"sql/schemachange": {
 		"kv/retention", "sql/catalog/...", "sql/exec", "sql/jobs", "sql/parser/...", "sql/pgerror", "sql/planner",
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
-		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
+		"sql/planner/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
 	"sql/gateway/admission":  {"kv"},
 	"sql/parser/asof":        {"sql/pgerror", "sql/types"},
@@ -159,7 +159,7 @@ var allowed = map[string][]string{
 	},
 	"sql/session/monitor": {
 		"sql/gateway/rolebudget",
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/gateway/peer",
+		"sql/catalog", "sql/system/systemtable", "sql/feature", "sql/pgerror", "sql/gateway/peer",
 		"sql/gateway/querystats", "sql/table/rowenc", "sql/types",
 	},
 	"sql/gateway/backstop": {"sql/jobs", "sql/types/limit"},
@@ -173,14 +173,14 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/types", "sql/types/charset",
 	},
 	"sql/feature/changefeed": {
-		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
+		"kv/retention", "sql/catalog", "sql/system/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/bulkio/objectstore", "sql/bulkio/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
 		"sql/parser/asof", "sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types",
 		"sql/types/functions", "sql/types/vector", "txn",
 	},
 	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},
 	"sql/session/replication": {
-		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror",
+		"kv/retention", "sql/catalog", "sql/system/systemtable", "sql/feature", "sql/jobs", "sql/pgerror",
 		"sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/stream/rowfeed": {
@@ -188,7 +188,7 @@ var allowed = map[string][]string{
 		"sql/table/rowenc", "sql/types", "txn", "txn/rangefeed",
 	},
 	"sql/stream/subscription": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind",
+		"sql/catalog", "sql/system/systemtable", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind",
 		"sql/stream/timeline", "sql/table/partition", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/stream/timeline": {"txn"},
@@ -196,7 +196,7 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types", "sql/types/extension/...", "sql/types/geometry",
 		"sql/types/regex", "sql/types/textsearch",
 	},
-	"sql/table/incremental": {
+	"sql/planner/incremental": {
 		"sql/catalog", "sql/pgerror", "sql/planner/plan", "sql/table/rowenc", "sql/types",
 	},
 	"sql/table/largeobject": {"sql/catalog", "txn"},

@@ -1,15 +1,15 @@
 -- The system catalogs, the settings and the error codes.
 
--- Table: sql/catalog/pgcatalog/columns.tsv
+-- Table: sql/system/pgcatalog/columns.tsv
 select system_columns('pg_catalog', 'pgcatalog/columns.tsv');
 
--- Table: sql/catalog/informationschema/columns.tsv
+-- Table: sql/system/informationschema/columns.tsv
 select system_columns('information_schema', 'informationschema/columns.tsv');
 
--- Table: sql/catalog/pgcatalog/conversions.tsv
+-- Table: sql/system/pgcatalog/conversions.tsv
 select oid, conname, conforencoding, contoencoding from pg_conversion order by oid;
 
--- Table: sql/catalog/pgcatalog/descriptions.tsv
+-- Table: sql/system/pgcatalog/descriptions.tsv
 -- These are the comments on the built-in objects other than functions and text search objects.
 select classoid, coalesce(f[2]::oid, objoid), description
 from pg_description left join stored('descriptions.tsv') on objoid >= 10000 and f[3] = description
@@ -17,7 +17,7 @@ where classoid = any ('{pg_am, pg_language, pg_operator, pg_type}'::regclass[])
     or (classoid = 'pg_collation'::regclass and objoid < 10000)
 order by 2;
 
--- Table: sql/catalog/pgcatalog/opclass.tsv
+-- Table: sql/system/pgcatalog/opclass.tsv
 -- Each line has the name of a catalog and one of its rows.
 select 'pg_opfamily', oid, opfmethod, opfname, opfnamespace, opfowner from pg_opfamily order by oid;
 select 'pg_amop', oid, amopfamily, amoplefttype, amoprighttype, amopstrategy, amoppurpose, amopopr, amopmethod,

@@ -1,0 +1,233 @@
+package pgcatalog
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
+	"github.com/cairndb/cairn/sql/system/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// statisticsTables show planner statistics and the row counters that drive auto-analyze.
+var statisticsTables = map[string]systemtable.Definition{
+	"pg_stats": {
+		Columns: "schemaname tablename attname " + columnStatisticsColumns,
+		Lookups: "tablename", Schema: "schemaname", Rows: statsRows,
+	},
+	"pg_statistic": {
+		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1
+			stakind2 stavalues2 stakind3 stanumbers3`,
+		Lookups: "starelid", Rows: statisticRows,
+	},
+	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
+	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
+	"pg_stat_all_indexes": {
+		Columns: "relid indexrelid schemaname relname indexrelname idx_scan last_idx_scan",
+		Lookups: "relid indexrelid relname indexrelname", Rows: indexStatRows,
+	},
+}
+
+const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
+	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
+	autovacuum_count seq_scan idx_scan last_seq_scan last_idx_scan`
+
+// readableStatistics returns those statistics of a table whose values the user may see, or nil, and records the access.
+// It is the only source of statistics for the system catalogs. Those of expressions and of several columns need the
+// right to see all columns.
+func readableStatistics(s *systemtable.Scan, t *catalog.Table) (*statistics.Table, error) {
+	rights, err := s.Rights()
+	if err != nil || !rights.MaySee(t) {
+		return nil, err
+	}
+	if s.Session != nil {
+		if err := s.Session.AuditAccess(t, catalog.StatisticsAccess); err != nil {
+			return nil, err
+		}
+	}
+	known, err := s.Resolver.Statistics(s.Ctx, t)
+	columns := t.VisibleColumns()
+	isClosed := func(c *catalog.Column) bool { return !rights.MaySee(t, c.ID) }
+	if known == nil || !slices.ContainsFunc(columns, isClosed) {
+		return known, err
+	}
+	readable := &statistics.Table{Rows: known.Rows}
+	for _, k := range known.Columns {
+		isOpen := func(c *catalog.Column) bool { return uint32(c.ID) == k.ID && !isClosed(c) }
+		if slices.ContainsFunc(columns, isOpen) {
+			readable.Columns = append(readable.Columns, k)
+		}
+	}
+	return readable, nil
+}
+
+// eachColumn calls f for each visible column that has statistics, until f returns false.
+func eachColumn(
+	s *systemtable.Scan, tables []*catalog.Table,
+	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
+) error {
+	for _, t := range tables {
+		known, err := readableStatistics(s, t)
+		if err != nil {
+			return err
+		}
+		for _, c := range t.VisibleColumns() {
+			if k := known.Column(uint32(c.ID)); k != nil && k.Type.OID == c.Type.OID && !f(t, c, known, k) {
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+const columnStatisticsColumns = `inherited null_frac avg_width n_distinct most_common_vals most_common_freqs
+	histogram_bounds correlation`
+
+// columnStatistics returns the values of columnStatisticsColumns, which are NULL if c is nil.
+func columnStatistics(t *catalog.Table, known *statistics.Table, c *statistics.Column) []types.Datum {
+	if c == nil {
+		return slices.Repeat([]types.Datum{types.DNull}, len(strings.Fields(columnStatisticsColumns)))
+	}
+	return []types.Datum{
+		types.Bool(t.IsPartitioned()), types.Float(c.NullShare), types.Int(int64(math.Round(c.Width))),
+		distinctShown(known, c), textsOf(c.Type, c.Common), numbersOf(c.Shares), textsOf(c.Type, c.Bounds),
+		types.Float(c.Correlation),
+	}
+}
+
+// distinctShown returns n_distinct. A negative value is a fraction of the rows, used when the number of distinct values
+// is expected to grow with the table.
+func distinctShown(t *statistics.Table, c *statistics.Column) types.Datum {
+	if t.Rows > 0 && c.Distinct > 0.1*t.Rows {
+		return types.Float(-c.Distinct / t.Rows)
+	}
+	return types.Float(math.Round(c.Distinct))
+}
+
+// textsOf returns values as a text array, or NULL if there are none.
+func textsOf(t *types.T, values []types.Datum) types.Datum {
+	if len(values) == 0 {
+		return types.DNull
+	}
+	texts := make([]types.Datum, len(values))
+	for i, v := range values {
+		texts[i] = types.String(string(types.AppendText(nil, nil, t, v)))
+	}
+	return types.ArrayOf(types.NewArray(types.Text, texts))
+}
+
+func numbersOf(numbers []float64) types.Datum {
+	if len(numbers) == 0 {
+		return types.DNull
+	}
+	elements := make([]types.Datum, len(numbers))
+	for i, n := range numbers {
+		elements[i] = types.Float(float64(float32(n)))
+	}
+	return types.ArrayOf(types.NewArray(types.Float4, elements))
+}
+
+func statsRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	if err != nil {
+		return err
+	}
+	return eachColumn(s, all,
+		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
+			names := []types.Datum{s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name)}
+			return s.Emit(append(names, columnStatistics(t, known, k)...)...)
+		})
+}
+
+// The values of pg_statistic.stakindN.
+const (
+	commonKind      = 1
+	histogramKind   = 2
+	correlationKind = 3
+)
+
+func statisticRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	if err != nil {
+		return err
+	}
+	return eachColumn(s, all,
+		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
+			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))),
+				types.Bool(t.IsPartitioned()),
+				types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
+				slotKind(commonKind, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Common),
+				slotKind(histogramKind, k.Bounds), textsOf(k.Type, k.Bounds), types.Int(correlationKind),
+				numbersOf([]float64{k.Correlation}))
+		})
+}
+
+// slotKind returns the kind of a slot of pg_statistic, or 0 if the slot is unused because it has no values.
+func slotKind(kind int64, values []types.Datum) types.Datum {
+	if len(values) == 0 {
+		return types.Int(0)
+	}
+	return types.Int(kind)
+}
+
+// timeOf converts Unix nanoseconds to a timestamptz. It returns NULL for 0.
+func timeOf(nanoseconds int64) types.Datum {
+	if nanoseconds == 0 {
+		return types.DNull
+	}
+	return types.Int(nanoseconds/1000 - types.EpochMicros)
+}
+
+func tableStatRows(s *systemtable.Scan) error {
+	all, err := localTables(s)
+	if err != nil {
+		return err
+	}
+	counters, err := s.Resolver.RowCountersOf(s.Ctx, all)
+	if err != nil {
+		return err
+	}
+	scans := scanCounts(s, "seq_scan", "idx_scan", "last_seq_scan", "last_idx_scan")
+	for _, t := range all {
+		var indexScans catalog.ScanCount
+		for _, ix := range t.AllIndexes() {
+			indexScans = indexScans.Plus(scans[ix.OID])
+		}
+		n := counters[t.ID]
+		if n == nil {
+			n = &catalog.RowCounters{}
+		}
+		s.Emit(systemtable.ID(t.ID), s.SchemaName(t.Schema), types.String(t.Name), types.Int(n.Inserted),
+			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
+			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses), types.Int(n.Unindexed),
+			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums),
+			types.Int(scans[t.ID].Count), types.Datum{I: indexScans.Count, Null: len(t.AllIndexes()) == 0},
+			nullIfZero(scans[t.ID].Last), nullIfZero(indexScans.Last))
+	}
+	return nil
+}
+
+// scanCounts asks the nodes for their counts of scans, if the query uses one of the named columns.
+func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]catalog.ScanCount {
+	if s.Session == nil || !s.Uses(columns...) {
+		return nil
+	}
+	return s.Session.Scans(s.Ctx)
+}
+
+func indexStatRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	scans := scanCounts(s, "idx_scan", "last_idx_scan")
+	for _, t := range all {
+		if t.IsPartitioned() {
+			continue
+		}
+		for _, ix := range t.AllIndexes() {
+			s.Emit(systemtable.ID(t.ID), systemtable.ID(ix.OID), s.SchemaName(t.Schema), types.String(t.Name),
+				types.String(ix.Name), types.Int(scans[ix.OID].Count), nullIfZero(scans[ix.OID].Last))
+		}
+	}
+	return err
+}

@@ -1,0 +1,307 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/system/systemtable"
+	"github.com/cairndb/cairn/sql/table/access"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// typeTables describe types, functions and operators.
+var typeTables = map[string]systemtable.Definition{
+	"pg_type": {
+		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
+			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
+			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl typndims`,
+		Lookups: "oid typname", References: "typrelid", Derived: elementsOfArrayNamed, Rows: typeRows,
+	},
+	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", Rows: enumRows},
+	"pg_aggregate": {Columns: aggregateColumns, Lookups: "aggfnoid", Rows: aggregateRows},
+	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Rows: procedureRows},
+	"pg_operator": {
+		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
+			"oprnegate oprcode oprrest oprjoin",
+		Rows: operatorRows,
+	},
+	"pg_cast":  {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
+	"pg_range": {Columns: "rngtypid rngsubtype rngmultitypid rngcollation rngsubopc rngsubdiff", Rows: rangeRows},
+	"pg_am":    {Columns: "oid amname amhandler amtype", Rows: methodRows},
+	"pg_collation": {
+		Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate " +
+			"collctype colliculocale colllocale collversion",
+		Lookups: "oid", Rows: collationRows,
+	},
+	"pg_conversion": {
+		Columns: "oid conname connamespace conowner conforencoding contoencoding condefault", Rows: conversionRows,
+	},
+	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted lanplcallfoid laninline lanvalidator lanacl",
+		Rows: languageRows},
+}
+
+// byValue and alignment return typbyval and typalign of pg_type.
+func byValue(t *types.T) bool { return t.Size == 1 || t.Size == 2 || t.Size == 4 || t.Size == 8 }
+
+func alignment(t *types.T) byte {
+	switch {
+	case t.Size == 1, t.OID == types.UUIDOID, t.OID == types.NameOID:
+		return 'c'
+	case t.Size == 2, t.OID == types.TidOID:
+		return 's'
+	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Family == types.TupleFamily,
+		t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G' || t.Elem.Family == types.TupleFamily):
+		return 'd'
+	default:
+		return 'i'
+	}
+}
+
+func typeRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
+	oids, byOID := s.Wanted(0)
+	for _, t := range types.All() {
+		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
+			continue
+		}
+		schema, exists := installed.schemaOf(t.OID)
+		if !exists {
+			continue
+		}
+		kind := byte('b')
+		if t.IsPseudo() {
+			kind = 'p'
+		}
+		switch {
+		case kind == 'p':
+		case t.Family == types.RangeFamily:
+			kind = 'r'
+		case t.Family == types.MultirangeFamily:
+			kind = 'm'
+		}
+		element := types.OID(0)
+		if t.Elem != nil {
+			element = t.Elem.OID
+		} else if c := t.Component(); c != nil {
+			element = c.OID
+		}
+		io := inputOutput(t)
+		s.Emit(systemtable.OID(t.OID), types.String(t.Name), schema,
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
+			char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element),
+			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
+			char(catalog.DefaultStorage(t)),
+			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
+			types.DNull, types.DNull, types.DNull, types.Int(0))
+	}
+	return userTypeRows(s)
+}
+
+// inputOutput returns the columns of pg_type that name a type's I/O functions.
+func inputOutput(t *types.T) [6]types.Datum {
+	f := t.InputOutput()
+	return [6]types.Datum{
+		systemtable.OID(f.Input), systemtable.OID(f.Output), systemtable.OID(f.Receive), systemtable.OID(f.Send),
+		systemtable.OID(f.ModifierInput), systemtable.OID(f.ModifierOutput),
+	}
+}
+
+// userTypeRows emits the rows of pg_type for user-defined types, row types and their array types.
+func userTypeRows(s *systemtable.Scan) error {
+	all, arrayNames, err := wantedTypes(s)
+	if err != nil {
+		return err
+	}
+	owners, err := roleIDs(s)
+	if err != nil {
+		return err
+	}
+	for _, d := range all {
+		t := d.T()
+		row := func(
+			id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID,
+			notNull bool, base types.OID, dflt catalog.StoredSQL,
+		) {
+			if id != 0 && s.WantsID(0, id) {
+				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
+				if id == d.ID {
+					acl = grantsOf(s, d)
+				}
+				dimensions := int64(0)
+				if kind == 'd' {
+					typmod = declaredTypmod(d.Base)
+					if d.Base.Elem != nil && d.Base.Domain == 0 {
+						dimensions = 1
+					}
+				}
+				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema),
+					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
+					char(category), types.Bool(false), types.Bool(true), char(t.Delimiter()), systemtable.ID(element),
+					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
+					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
+					systemtable.ID(relation),
+					types.Bool(notNull), systemtable.OID(base), s.Expression("typdefault", dflt, 0),
+					dflt.NodeTree(), acl, types.Int(dimensions))
+			}
+		}
+		switch d.Form {
+		case catalog.DomainForm:
+			value, err := domainDefault(s, d)
+			if err != nil {
+				return err
+			}
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull(), d.Base.DeclaredOID(), value)
+		case catalog.RangeForm:
+			row(d.ID, d.Name, t, 'r', 'R', 0, d.ArrayID, 0, false, 0, "")
+		case catalog.MultirangeForm:
+			row(d.ID, d.Name, t, 'm', 'R', 0, d.ArrayID, 0, false, 0, "")
+		case catalog.EnumForm:
+			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
+		default:
+			row(d.ID, d.Name, t, 'c', 'C', 0, d.ArrayID, d.RelationID, false, 0, "")
+		}
+		// A domain has the row even if its base type, such as pg_node_tree, has no arrays.
+		array := cmp.Or(types.ArrayTypeOf(t), types.ArrayTypeOf(types.Text))
+		row(d.ArrayID, arrayNames[d.ID], array, 'b', 'A', d.ID, 0, 0, false, 0, "")
+	}
+	return nil
+}
+
+// domainDefault returns a domain's default. If the domain has no default although its base domain has
+// one, the result is an explicit NULL. Otherwise, restoring a dump would make the domain inherit the base domain's
+// default.
+func domainDefault(s *systemtable.Scan, d *catalog.Type) (catalog.StoredSQL, error) {
+	if d.Default != "" {
+		return d.Default, nil
+	}
+	inherited, err := catalog.DefaultOf(s.Ctx, s.Resolver, &catalog.Column{Type: d.Base})
+	if err != nil || inherited == "" {
+		return "", err
+	}
+	return catalog.StoredSQL("NULL::" + catalog.QualifiedTypeName(d.Base.AsDomain(nil))), nil
+}
+
+func enumRows(s *systemtable.Scan) error {
+	all, err := s.Types()
+	if err != nil {
+		return err
+	}
+	for _, t := range all {
+		for i, l := range t.Labels {
+			s.Emit(systemtable.OID(l.OID), systemtable.ID(t.ID), types.Float(float64(i+1)), types.String(l.Name))
+		}
+	}
+	return nil
+}
+
+func operatorRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
+	for _, o := range types.AllOperators() {
+		schema, exists := installed.schemaOf(o.OID)
+		if !exists {
+			continue
+		}
+		kind, left, right := byte('b'), types.OID(0), o.Args[len(o.Args)-1].OID
+		if len(o.Args) == 1 {
+			kind = 'l'
+		} else {
+			left = o.Args[0].OID
+		}
+		s.Emit(systemtable.OID(o.OID), types.String(o.Name), schema,
+			systemtable.ID(catalog.BootstrapSuperuserID), char(kind), types.Bool(o.Mergeable), types.Bool(o.Hashable),
+			systemtable.OID(left), systemtable.OID(right), systemtable.OID(o.Return.OID), systemtable.OID(o.Commutator),
+			systemtable.OID(o.Negator), systemtable.OID(o.ProcedureOID), types.Int(0), types.Int(0))
+	}
+	return userOperatorRows(s)
+}
+
+// firstCastOID is low enough that the OIDs of all casts stay below catalog.FirstUserID. Otherwise pg_dump would treat
+// them as user-defined.
+const firstCastOID = 10000
+
+// BuiltInCast returns the built-in cast with an OID.
+func BuiltInCast(oid catalog.ID) (types.CatalogCast, bool) {
+	if all := types.AllCasts(); oid >= firstCastOID && int(oid-firstCastOID) < len(all) {
+		return all[oid-firstCastOID], true
+	}
+	return types.CatalogCast{}, false
+}
+
+func castRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
+	for i, c := range types.AllCasts() {
+		if e := castExtension(c); e != nil && installed[e] == nil {
+			continue
+		}
+		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To),
+			systemtable.OID(c.Function), char(castContexts[c.Context]), char(c.Method))
+	}
+	return userCastRows(s)
+}
+
+func rangeRows(s *systemtable.Scan) error {
+	for _, t := range types.All() {
+		if t.Multirange != nil {
+			emitRange(s, t, 0)
+		}
+	}
+	defined, err := s.Types()
+	for _, t := range defined {
+		if t.Range != nil {
+			emitRange(s, t.T(), t.Range.Difference)
+		}
+	}
+	return err
+}
+
+func methodRows(s *systemtable.Scan) error {
+	s.Emit(types.Int(heapMethod), types.String("heap"), types.Int(3), char('t'))
+	for _, m := range access.Methods {
+		if _, exists := schemaOfMembers(s, m.Extension); exists {
+			s.Emit(systemtable.OID(m.OID), types.String(m.Name), systemtable.OID(m.Handler), char('i'))
+		}
+	}
+	return nil
+}
+
+func collationRows(s *systemtable.Scan) error {
+	emit := func(c *types.Collation, name string, schema, owner catalog.ID) {
+		const utf8 = 6
+		encoding, order, letters, locale := int64(-1), types.DNull, types.DNull, types.DNull
+		switch c.Provider {
+		case types.LibcProvider:
+			order, letters = types.String(c.Locale), types.String(c.CType)
+			if c.IsUserDefined() || strings.Contains(c.Locale, ".") {
+				encoding = utf8
+			}
+		case types.BuiltinProvider:
+			encoding, locale = utf8, types.String(c.Locale)
+		case types.ICUProvider:
+			locale = types.String(c.Locale)
+		}
+		if s.WantsID(0, catalog.ID(c.OID)) {
+			s.Emit(systemtable.OID(c.OID), types.String(name), systemtable.ID(schema), systemtable.ID(owner),
+				char(c.Provider), types.Bool(!c.Nondeterministic), types.Int(encoding), order, letters, locale, locale,
+				systemtable.TextOrNull(c.Version()))
+		}
+	}
+	standard := types.CollationDefinition{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}
+	for _, c := range append([]*types.Collation{{CollationDefinition: standard}}, types.Collations()...) {
+		emit(c, c.Name, catalog.PgCatalogSchemaID, catalog.BootstrapSuperuserID)
+	}
+	return eachDefinition(s, func(f *catalog.Collation, owner catalog.ID) {
+		c, _ := f.Rules.Collation() // CREATE COLLATION has checked it.
+		emit(c, f.Name, f.Schema, owner)
+	})
+}
