@@ -6,12 +6,12 @@ import (
 	"github.com/cairndb/cairn/sql/bulkio/copyio"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/feature/transfer"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -238,7 +238,7 @@ func (cp *copier) runInsert(
 		return runToEnd(ctx, env, insert)
 	}
 	var rows int64
-	if files, ok := in.(transfer.DivisibleSource); ok && files.IsDivisible() && load.CanDelegate() {
+	if files, ok := in.(schemachange.DivisibleSource); ok && files.IsDivisible() && load.CanDelegate() {
 		if rows, err = files.LoadInTasks(ctx, load.Target()); err == nil {
 			env.Changed(&catalog.RowChanges{Table: table.ID, Inserted: rows})
 		}

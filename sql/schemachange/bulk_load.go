@@ -100,6 +100,15 @@ type LoadTarget struct {
 	Indexes []catalog.IndexID `json:"indexes"`
 }
 
+// DivisibleSource is a copyio.Source whose rows other sessions can read.
+type DivisibleSource interface {
+	// IsDivisible reports whether LoadInTasks would run several tasks at once.
+	IsDivisible() bool
+	// LoadInTasks replaces the calls of Next. It adds all rows to a bulk load, and returns their number. Afterwards the
+	// node's clock is above their timestamps.
+	LoadInTasks(context.Context, LoadTarget) (int64, error)
+}
+
 // Target returns the indexes that l fills.
 func (l *Load) Target() LoadTarget { return LoadTarget{l.Table.ID, indexIDs(l.Table)} }
 

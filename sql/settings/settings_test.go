@@ -20,7 +20,7 @@ var readWhenUsed = []string{
 // TestNoSettingIsIgnored requires that each setting that a session can change takes effect, refuses the values that
 // would need one, or is listed in the documentation as having none.
 func TestNoSettingIsIgnored(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/sql.md")
+	page, err := os.ReadFile("../../docs/reference/sql.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,8 +15,4 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/transfer"
 	_ "github.com/cairndb/cairn/sql/feature/ttl"
 	_ "github.com/cairndb/cairn/sql/jobs/cron"
-	_ "github.com/cairndb/cairn/sql/session/monitor"
-	_ "github.com/cairndb/cairn/sql/session/plans"
-	_ "github.com/cairndb/cairn/sql/session/replication"
-	_ "github.com/cairndb/cairn/sql/vacuum"
 )

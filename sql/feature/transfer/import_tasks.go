@@ -18,15 +18,6 @@ import (
 // so larger tasks cause less compaction.
 const taskBytes = 128 << 20
 
-// DivisibleSource is a copyio.Source whose rows other sessions can read.
-type DivisibleSource interface {
-	// IsDivisible reports whether LoadInTasks would run several tasks at once.
-	IsDivisible() bool
-	// LoadInTasks replaces the calls of Next. It adds all rows to a bulk load, and returns their number. Afterwards the
-	// node's clock is above their timestamps.
-	LoadInTasks(context.Context, schemachange.LoadTarget) (int64, error)
-}
-
 // loadTask asks a node to add the rows of some files to a bulk load. It is not idempotent, because defaults such as
 // nextval would give the rows other keys. If it fails, the job abandons the load and begins another.
 type loadTask struct {
@@ -43,12 +34,12 @@ type loadResult struct {
 	Now  hlc.Timestamp `json:"now"`
 }
 
-// IsDivisible implements DivisibleSource.
+// IsDivisible implements schemachange.DivisibleSource.
 func (f *fileSource) IsDivisible() bool { return len(f.files) > 1 && f.workers() > 1 }
 
 func (f *fileSource) workers() int { return len(f.job.Nodes()) * jobs.TasksPerNode() }
 
-// LoadInTasks implements DivisibleSource.
+// LoadInTasks implements schemachange.DivisibleSource.
 func (f *fileSource) LoadInTasks(ctx context.Context, target schemachange.LoadTarget) (int64, error) {
 	groups := groupFiles(f.files, min(taskBytes, f.bytes/int64(f.workers())))
 	var columns []string
