@@ -1,14 +1,19 @@
-// Command style checks three rules that gofmt and go vet do not, and exits with status 1 if one is broken. `make lint`
+// Command style checks rules that gofmt and go vet do not, and exits with status 1 if one is broken. `make lint`
 // runs it.
 //
 // Usage:
 //
 //	style DIRECTORY
 //
-// No line of a Go or protobuf file may be longer than 120 columns. A tab advances to the next multiple of four columns,
-// and every other character takes one. No package may gain an assignment that is hidden in the header of an if
-// statement. No test may sleep, measure a duration or set a time limit of its own outside virtual time. Generated files
-// are skipped.
+// The rules are these. Generated files are skipped.
+//
+//   - No line of a Go or protobuf file is longer than 120 columns. A tab advances to the next multiple of four columns,
+//     and every other character takes one.
+//   - A condition has parentheses where && meets ||.
+//   - The header of an if statement hides no assignment.
+//   - cmp.Or does not put steps that can fail in sequence, because it evaluates all its arguments.
+//   - Only Datum.Array asserts that a datum holds a decoded array.
+//   - No test sleeps, measures a duration or sets a time limit of its own outside virtual time.
 package main
 
 import (
@@ -40,7 +45,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	hidden, err := hiddenAssignments(root, toleratedAssignments)
+	unplain, err := unplainStatements(root)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -48,7 +53,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	findings := slices.Concat(long, hidden, timed)
+	findings := slices.Concat(long, unplain, timed)
 	if len(findings) > 0 {
 		log.Fatal(strings.Join(findings, "\n"))
 	}

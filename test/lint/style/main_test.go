@@ -28,17 +28,41 @@ func TestLongLines(t *testing.T) {
 	}
 }
 
-func TestHiddenAssignments(t *testing.T) {
-	for header, count := range map[string]int{
-		"x := f()": 0, "x, err = f()": 0, "x, ok = m[k]": 0,
-		"x = f()": 1, "s.n++": 1, "n += 2": 1, "x, err = 1, f()": 1,
+func TestUnplainStatements(t *testing.T) {
+	const declarations = `package a
+		func write() error
+		func name() string
+		type file interface { Sync() error; Close() error }`
+	for statement, want := range map[string]int{
+		"if x := f(); x {}":        0,
+		"if x, err = f(); x {}":    0,
+		"if x, ok = m[k]; ok {}":   0,
+		"if x = f(); x {}":         1,
+		"if s.n++; x {}":           1,
+		"if n += 2; x {}":          1,
+		"if x, err = 1, f(); x {}": 1,
+
+		"_ = a || b || c":   0,
+		"_ = a || (b && c)": 0,
+		"_ = a || b && c":   1,
+		"_ = a && b || c":   1,
+
+		`_ = cmp.Or(s, name())`:                               0,
+		"_ = cmp.Or(write(), err)":                            0,
+		"_ = cmp.Or(err, f.Close())":                          0,
+		"_ = cmp.Or(err, write())":                            1,
+		"_ = cmp.Or(err, f.Sync())":                           1,
+		"step := func() error {}; _ = cmp.Or(step(), step())": 1,
+
+		"_ = d.Ref.(*types.Range)": 0,
+		"_ = d.Ref.(*types.Array)": 1,
+		"_ = d.Ref.(*Array)":       1,
 	} {
-		root := fstest.MapFS{"a/a.go": {Data: []byte("package a\nfunc g() { if " + header + "; true {} }")}}
-		for limit, tolerated := range []string{"", "a 1\n"} {
-			got, err := hiddenAssignments(root, tolerated)
-			if err != nil || (len(got) == 0) != (limit == count) {
-				t.Errorf("%s with a limit of %d: got %q, %v", header, limit, got, err)
-			}
+		got, err := unplainStatements(fstest.MapFS{
+			"a/a.go": {Data: []byte(declarations)}, "b/b.go": {Data: []byte("package b; func g() {" + statement + "}")},
+		})
+		if err != nil || len(got) != want {
+			t.Errorf("%s: got %q, %v; want %d findings", statement, got, err, want)
 		}
 	}
 }
