@@ -76,8 +76,8 @@ func (r *Router) commitLocal(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 // because one range has both keys or this node has the only replicas of both.
 func (r *Router) CommitsInOnePhase(first, last []byte) bool {
 	known := r.cache.lookup(first)
-	return known != nil && known.descriptor.Contains(last) ||
-		r.isLocalOnly(known) && r.isLocalOnly(r.cache.lookup(last))
+	return (known != nil && known.descriptor.Contains(last)) ||
+		(r.isLocalOnly(known) && r.isLocalOnly(r.cache.lookup(last)))
 }
 
 // isLocalOnly reports whether the cached descriptor shows that a range's only replica is on this node.

@@ -32,7 +32,8 @@ func stagedEnd(end *kvpb.EndTxnArgs, writes []kvpb.Request) *kvpb.EndTxnArgs {
 		if !isPointWrite(q) || q.Kind == kvpb.Increment {
 			return nil
 		}
-		if size += len(q.Key); size > maxInFlightBytes {
+		size += len(q.Key)
+		if size > maxInFlightBytes {
 			return nil
 		}
 		staged.InFlightWrites = append(staged.InFlightWrites, kvpb.SequencedWrite{Key: q.Key, Sequence: q.Sequence})

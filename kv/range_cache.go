@@ -39,7 +39,7 @@ func headOf(key []byte) keyHead {
 	return keyHead{binary.BigEndian.Uint64(head[:]), binary.BigEndian.Uint64(head[8:])}
 }
 
-func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.high && h.low < o.low }
+func (h keyHead) less(o keyHead) bool { return h.high < o.high || (h.high == o.high && h.low < o.low) }
 
 // rangeCache maps keys to range descriptors and leaseholders. Its entries do not overlap. They are only hints, because
 // the replica that receives a request corrects an outdated one. It is safe for concurrent use.
@@ -78,7 +78,7 @@ func (c *rangeCache) afterLocked(key []byte) int {
 	for low < high {
 		middle := (low + high) / 2
 		if end := c.ranges[middle].end; head.less(end) ||
-			head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
+			(head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0) {
 			high = middle
 		} else {
 			low = middle + 1
@@ -97,7 +97,8 @@ func (c *rangeCache) lookup(key []byte) *cachedRange {
 }
 
 func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
-	if place = c.afterLocked(key); place == len(c.ranges) {
+	place = c.afterLocked(key)
+	if place == len(c.ranges) {
 		return place, nil
 	}
 	r := &c.ranges[place]
@@ -136,7 +137,8 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 func (c *rangeCache) replaceLocked(from, to int, with ...rangeEntry) {
 	moved := len(with) != to-from
 	c.ranges = slices.Replace(c.ranges, from, to, with...)
-	if to = from + len(with); moved {
+	to = from + len(with)
+	if moved {
 		to = len(c.ranges)
 		c.index = slices.Grow(c.index, 1)[:to/indexStep]
 	}

@@ -175,7 +175,8 @@ func (r *Router) readMeta(
 		}
 		known := r.cache.insert(kvpb.RangeInfo{Descriptor: d})
 		if d.Contains(key) && (found == nil || found.descriptor.Generation < d.Generation) {
-			if found, current = known, known != nil; found == nil {
+			found, current = known, known != nil
+			if found == nil {
 				// The cache has a newer descriptor for a part of the range. The replica that we ask will correct the
 				// rest.
 				found = newCachedRange(&d, kvpb.ReplicaDescriptor{})
@@ -547,7 +548,7 @@ func isIdempotent(b *kvpb.BatchRequest) bool {
 		case kvpb.Increment, kvpb.AllocateSequence:
 			return false
 		case kvpb.EndTxn:
-			if q.EndTxn == nil || q.EndTxn.Commit && q.EndTxn.Prepare == nil {
+			if q.EndTxn == nil || (q.EndTxn.Commit && q.EndTxn.Prepare == nil) {
 				return false
 			}
 		}

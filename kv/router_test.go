@@ -255,7 +255,7 @@ func TestWritesGoWithTheEndUnlessTheirOrderMatters(t *testing.T) {
 		if sent := c.takeLog(); sent != e.want {
 			t.Errorf("sent %s, want %s", sent, e.want)
 		}
-		if len(got.Responses) != 5 || e.read.Kind == kvpb.Get && got.Responses[2].Value == nil {
+		if len(got.Responses) != 5 || (e.read.Kind == kvpb.Get && got.Responses[2].Value == nil) {
 			t.Errorf("responses are out of order: %+v", got.Responses)
 		}
 	}
@@ -385,13 +385,14 @@ func TestLostBatches(t *testing.T) {
 			c, r := table(t)
 			failures := 0
 			c.fail = func(node kvpb.NodeID, _ *kvpb.BatchRequest) error {
-				if failures++; failures <= 5 && node == 1 {
+				failures++
+				if failures <= 5 && node == 1 {
 					return e.failure
 				}
 				return nil
 			}
 			_, err := r.Send(t.Context(), &e.batch)
-			if e.ambiguous != errors.As(err, new(*kvpb.AmbiguousResultError)) || !e.ambiguous && err != nil {
+			if e.ambiguous != errors.As(err, new(*kvpb.AmbiguousResultError)) || (!e.ambiguous && err != nil) {
 				t.Errorf("%s: %v", e.name, err)
 			}
 		}
@@ -440,7 +441,8 @@ func TestOutdatedDescriptorsBackOff(t *testing.T) {
 			if string(b.Requests[0].Key) != "\x04i" {
 				return nil
 			}
-			if asked++; asked > 1000 {
+			asked++
+			if asked > 1000 {
 				return &kvpb.Error{Detail: &kvpb.RequestError{Message: "asked again and again"}}
 			}
 			return &kvpb.Error{
@@ -628,17 +630,19 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 			page := ""
 			requests = nil
 			for _, a := range response.Responses {
-				if page += rowKeys(&a); a.Resume != nil {
+				page += rowKeys(&a)
+				if a.Resume != nil {
 					requests = append(requests, kvpb.Request{
 						Kind: kvpb.Scan, Key: a.Resume.Key, EndKey: a.Resume.EndKey,
 					})
 				}
 			}
-			if got += page; page == "" || int64(len(page)) > bound {
+			got += page
+			if page == "" || int64(len(page)) > bound {
 				t.Fatalf("a page %q for at most %d", page, bound)
 			}
 		}
-		if log := c.takeLog(); got != "ghabdebchi" || bound == 100 && strings.Count(log, ":") != 3 {
+		if log := c.takeLog(); got != "ghabdebchi" || (bound == 100 && strings.Count(log, ":") != 3) {
 			t.Errorf("at most %d: %s by %s", bound, got, log)
 		}
 	}

@@ -70,7 +70,7 @@ func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff
 
 func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	for i := range requests {
-		if q := &requests[i]; bounded(q) && !d.ContainsRequest(q) || !bounded(q) && !d.Contains(q.Key) {
+		if q := &requests[i]; (bounded(q) && !d.ContainsRequest(q)) || (!bounded(q) && !d.Contains(q.Key)) {
 			return false
 		}
 	}
@@ -246,7 +246,7 @@ func (r *Router) areLookups(b *kvpb.BatchRequest) bool {
 	var known *cachedRange
 	for i := range b.Requests {
 		q := &b.Requests[i]
-		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan && !hasOwnLimit(q) ||
+		if (q.Kind != kvpb.Get && q.Kind != kvpb.Scan && !hasOwnLimit(q)) ||
 			q.Lock != kvpb.LockNone || q.Fragment != nil {
 			return false
 		}
@@ -290,7 +290,7 @@ func (r *Router) sendLookups(
 		requests += len(p.requests)
 	}
 	// There are more requests than before if a range has just been split.
-	if requests > len(b.Requests) || b.MaxKeys > 0 && b.MaxKeys < n {
+	if requests > len(b.Requests) || (b.MaxKeys > 0 && b.MaxKeys < n) {
 		return r.sendBounded(ctx, b, pauses)
 	}
 	shared := *b
@@ -305,7 +305,7 @@ func (r *Router) sendLookups(
 		if ended && bounded(q) {
 			*a = kvpb.Response{Resume: &kvpb.Span{Key: q.Key, EndKey: q.EndKey}}
 		}
-		ended = ended || a.Resume != nil && !hasOwnLimit(q)
+		ended = ended || (a.Resume != nil && !hasOwnLimit(q))
 	}
 	return response, nil
 }
@@ -370,7 +370,7 @@ func (r *Router) splitEnd(ctx context.Context, b *kvpb.BatchRequest) (before, en
 		together = together && (isPointWrite(&b.Requests[i]) || !touches(&b.Requests[i], d))
 	}
 	for i := range b.Requests {
-		if q := &b.Requests[i]; i == last || together && d.Contains(q.Key) {
+		if q := &b.Requests[i]; i == last || (together && d.Contains(q.Key)) {
 			end.add(*q, i)
 		} else {
 			before.add(*q, i)
@@ -414,7 +414,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			continue
 		}
 		for {
-			exhausted := b.MaxKeys > 0 && maxKeys <= 0 || b.TargetBytes > 0 && targetBytes <= 0
+			exhausted := (b.MaxKeys > 0 && maxKeys <= 0) || (b.TargetBytes > 0 && targetBytes <= 0)
 			if exhausted && bounded(&q) {
 				rest := kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 				total.Responses[i].Resume = &rest
@@ -443,7 +443,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			}
 			appendResponse(&total.Responses[i], got)
 			// The results of a pushed-down fragment on different ranges cannot be concatenated.
-			if got.Resume != nil || rest != nil && q.Fragment != nil {
+			if got.Resume != nil || (rest != nil && q.Fragment != nil) {
 				total.Responses[i].Resume = joinResume(part.Kind, got.Resume, rest)
 				if !hasOwnLimit(&q) {
 					maxKeys, targetBytes = exhaust(b, maxKeys, targetBytes)
@@ -570,7 +570,8 @@ func (r *Router) splitByRange(ctx context.Context, b *kvpb.BatchRequest) ([]*par
 					return nil, err
 				}
 				v := version{known.descriptor.Range, known.descriptor.Generation}
-				if p = byRange[v]; p == nil {
+				p = byRange[v]
+				if p == nil {
 					room := (len(b.Requests) - done) >> min(len(parts), 16)
 					p = &part{known: known, requests: make([]kvpb.Request, 0, room), indexes: make([]int, 0, room)}
 					byRange[v] = p
@@ -618,7 +619,7 @@ func (r *Router) sendParts(
 	isCharged := budget.RoleOf(ctx) != 0
 	// Local parts that are short and do not wait are not worth a goroutine.
 	own := []int{0}
-	few := len(b.Requests) < fewLookups && b.TargetBytes > 0 || b.Requests[0].Kind == kvpb.AnnounceCommit
+	few := (len(b.Requests) < fewLookups && b.TargetBytes > 0) || b.Requests[0].Kind == kvpb.AnnounceCommit
 	for i := 1; i < len(parts); i++ {
 		if few && parts[i].known.leaseholder.Node == r.config.Node {
 			own = append(own, i)

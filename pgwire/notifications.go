@@ -70,7 +70,8 @@ func (c *connection) readListening() (kind byte, body []byte, err error) {
 	kind, body, err = c.reader.next()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.waiting = false; w.woken {
+	w.waiting = false
+	if w.woken {
 		_ = c.conn.SetReadDeadline(time.Time{})
 		if c.session.Terminated() != nil {
 			c.Interrupt() // Its deadline may have been removed just now.

@@ -162,7 +162,7 @@ func (s *Server) startConnection(conn net.Conn) {
 	c.writer.sink = conn
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.draining.Load() && len(s.logins) >= maxLogins {
+	if s.closed || (s.draining.Load() && len(s.logins) >= maxLogins) {
 		_ = conn.Close()
 		return
 	}

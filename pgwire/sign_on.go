@@ -42,7 +42,7 @@ func signOnStep[T any](
 	if err != nil {
 		return none, err
 	}
-	if rule == nil || !rule.Provider.OffersSignOn() || !client.Encrypted && !rule.Cleartext {
+	if rule == nil || !rule.Provider.OffersSignOn() || (!client.Encrypted && !rule.Cleartext) {
 		return none, pgerror.Newf(pgerror.InvalidAuthorization,
 			"the authentication rules offer no single sign-on for user \"%s\" on this connection", user)
 	}
@@ -64,7 +64,7 @@ func signOnStep[T any](
 func (s *Server) RefusesCleartext(ctx context.Context, origin Origin, user, database string) (bool, error) {
 	origin.TLS = nil
 	rule, _, err := s.ruleFor(ctx, origin, user, database)
-	return rule == nil || rule.Method == hba.Reject || rule.IsExternal() && !rule.Cleartext, err
+	return rule == nil || rule.Method == hba.Reject || (rule.IsExternal() && !rule.Cleartext), err
 }
 
 // ruleFor returns the rule that would apply to a client of Relay, or nil.

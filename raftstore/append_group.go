@@ -40,7 +40,8 @@ func (g *appendGroup) expect(entries int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.expected == 0 {
-		if g.began = time.Now(); g.timer == nil {
+		g.began = time.Now()
+		if g.timer == nil {
 			g.timer = time.AfterFunc(maxGroupDelay, g.end)
 		} else {
 			g.timer.Reset(maxGroupDelay)

@@ -87,7 +87,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		if c.proposer == r.replicaID {
 			results = append(results, proposalResult{id: c.id, err: rejection})
 		}
-		if change != nil || rejection == nil && c.endsBatch() {
+		if change != nil || (rejection == nil && c.endsBatch()) {
 			if rejection != nil {
 				c.change, c.Split, c.Merge, c.Amend = nil, nil, nil, nil
 			}
@@ -155,7 +155,8 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 // delete keys. No reader sees an intermediate state: during the replay the replica has no lease, no closed timestamp
 // (see Closed) and no follower that could receive a snapshot.
 func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
-	if r.raftMu.unrecorded = r.fastPath.active && onlyWrites; r.raftMu.unrecorded {
+	r.raftMu.unrecorded = r.fastPath.active && onlyWrites
+	if r.raftMu.unrecorded {
 		return nil
 	}
 	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode())

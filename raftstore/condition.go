@@ -70,7 +70,7 @@ const splitCatchUpBytes = 512 << 10
 // just behind a split.
 func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	kind := m.Raft.GetType()
-	if m.FullBytes == 0 || kind != raftpb.MsgAppResp && kind != raftpb.MsgHeartbeatResp {
+	if m.FullBytes == 0 || (kind != raftpb.MsgAppResp && kind != raftpb.MsgHeartbeatResp) {
 		return false
 	}
 	progress, known := r.progressLocked(m.From.Replica)

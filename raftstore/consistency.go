@@ -232,7 +232,8 @@ func (r *Replica) beginCheck(c *Command) {
 		if errors.Is(err, context.Canceled) || errors.Is(err, errStopped) {
 			return
 		}
-		if report.sum = sum; err != nil {
+		report.sum = sum
+		if err != nil {
 			report.sum, report.problem = nil, err.Error()
 		}
 		r.sendReport(to, report)
@@ -285,7 +286,8 @@ func (s *Store) HashContent(from engine.Reader, d *kvpb.RangeDescriptor) ([]byte
 			hash.Write(lengths[:])
 			hash.Write(key)
 			hash.Write(value)
-			if unpaid += len(key) + len(value); unpaid > 256<<10 {
+			unpaid += len(key) + len(value)
+			if unpaid > 256<<10 {
 				err = s.hashing.wait(s.ctx, unpaid)
 				unpaid = 0
 			}

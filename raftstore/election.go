@@ -62,7 +62,8 @@ func (r *Replica) tickRaftLocked() {
 	if r.leads() {
 		r.mu.node.Tick()
 		if r.leasing.leadership.Ended() {
-			if r.election.unsupportedTicks++; r.election.unsupportedTicks > stepDownTicks {
+			r.election.unsupportedTicks++
+			if r.election.unsupportedTicks > stepDownTicks {
 				r.stepDownLocked()
 			}
 		}
@@ -70,7 +71,7 @@ func (r *Replica) tickRaftLocked() {
 	}
 	// Fortification binds even if Raft no longer knows the leader. A message with a later term makes Raft forget it,
 	// but the old leader may still be counting on this replica.
-	if r.fortificationHoldsLocked() || r.store.inRestartWait() && !r.isAlone() {
+	if r.fortificationHoldsLocked() || (r.store.inRestartWait() && !r.isAlone()) {
 		return
 	}
 	if r.election.fortification.Epoch != 0 && r.mu.leader == r.election.fortification.Replica {
@@ -80,7 +81,8 @@ func (r *Replica) tickRaftLocked() {
 		r.election.campaignIn = r.firstCampaignLocked()
 	}
 	if r.election.campaignIn > 0 && r.mu.leader == 0 {
-		if r.election.campaignIn--; r.election.campaignIn == 0 {
+		r.election.campaignIn--
+		if r.election.campaignIn == 0 {
 			// Back off exponentially. With many concurrent elections each one is slow, and a competing campaign would
 			// restart it.
 			pause := int32(campaignPause) << min(r.election.campaigns, maxCampaignDoublings)
@@ -96,7 +98,7 @@ func (r *Replica) tickRaftLocked() {
 
 // campaignLocked starts an election, unless fortification or the store's restart wait forbids it.
 func (r *Replica) campaignLocked() {
-	if r.fastPath.active || r.fortificationHoldsLocked() || r.store.inRestartWait() && !r.isAlone() {
+	if r.fastPath.active || r.fortificationHoldsLocked() || (r.store.inRestartWait() && !r.isAlone()) {
 		return
 	}
 	// An error means that the replica is already a candidate or the leader.

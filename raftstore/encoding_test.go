@@ -149,7 +149,7 @@ func TestEnvelopesRoundTrip(t *testing.T) {
 			got.Applied != e.Applied || got.Raft.GetTerm() != 5 || len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
 			t.Errorf("%+v came as %+v, %q, %v", e, got.envelope, rest, err)
 		}
-		if (e.Support == nil) != (got.Support == nil) || e.Support != nil && *e.Support != *got.Support {
+		if (e.Support == nil) != (got.Support == nil) || (e.Support != nil && *e.Support != *got.Support) {
 			t.Errorf("%+v came as %+v", e.Support, got.Support)
 		}
 		for cut := range len(b) - len("before") {

@@ -133,7 +133,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 	seen := make([]kvpb.ReplicaID, 0, 8)
 	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
 		w := r.flow.followers[id]
-		if id == r.replicaID || w == nil && !p.RecentActive {
+		if id == r.replicaID || (w == nil && !p.RecentActive) {
 			return
 		}
 		if w == nil {
@@ -143,14 +143,16 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 			}
 			r.flow.followers[id] = w
 		}
-		if w.silent++; p.RecentActive {
+		w.silent++
+		if p.RecentActive {
 			w.silent = 0
 		}
 		if w.silent > electionTicks {
 			return // The follower is dropped from the map below.
 		}
 		seen = append(seen, id)
-		if w.ticks++; p.Match != w.match || p.Match >= last {
+		w.ticks++
+		if p.Match != w.match || p.Match >= last {
 			w.match, w.ticks = p.Match, 0
 		}
 		if p.State == tracker.StateSnapshot {
@@ -167,7 +169,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 		// snapshot. That can take long, so writers do not wait for it. Nor do they wait for a sick store.
 		follower, _ := replicaByID(r.Descriptor(), id)
 		behind := r.mu.log.bytesBehind(p.Match)
-		w.returning = behind > r.logLimit(maxLogBytes) || w.returning && behind > backlogBytes
+		w.returning = behind > r.logLimit(maxLogBytes) || (w.returning && behind > backlogBytes)
 		if p.Match > 0 && !w.returning && r.store.PeerStatus(follower.Store).Condition == kvpb.Healthy {
 			slowest = min(slowest, p.Match)
 		}

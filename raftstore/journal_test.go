@@ -205,7 +205,8 @@ func (s *fastPathStore) failPower() {
 	var together bool
 	for !b.happened() {
 		first, second = s.key(), s.key()
-		if together = holderAt(s.t, s.machines[:1], first) != holderAt(s.t, s.machines[:1], second); !together {
+		together = holderAt(s.t, s.machines[:1], first) != holderAt(s.t, s.machines[:1], second)
+		if !together {
 			s.write(first)
 			continue
 		}
@@ -220,7 +221,8 @@ func (s *fastPathStore) failPower() {
 	s.start()
 	s.awaitLeases()
 	if s.count(s.machine, first) < s.counts[first] { // The last write was not acknowledged before the failure.
-		if s.counts[first]--; together {
+		s.counts[first]--
+		if together {
 			s.counts[second]--
 		}
 	}

@@ -70,7 +70,7 @@ func TestNextLease(t *testing.T) {
 	} {
 		c.want.MemorySince = c.want.Start
 		got, err := nextLease(c.current, one, now, false)
-		if (err != nil) != c.refused || err == nil && got != c.want {
+		if (err != nil) != c.refused || (err == nil && got != c.want) {
 			t.Errorf("%s: %+v, %v", c.name, got, err)
 		}
 		if err == nil && !leaseApplies(c.current, got, 1, c.current.Sequence) {

@@ -119,7 +119,8 @@ func (r *Replica) AcquireLease(ctx context.Context) error {
 	r.mu.Lock()
 	a := r.leasing.attempt
 	if a == nil {
-		if a = r.attemptLeaseLocked(); a == nil {
+		a = r.attemptLeaseLocked()
+		if a == nil {
 			r.mu.Unlock()
 			return &RejectedError{Cause: "the store is stopped"}
 		}

@@ -286,8 +286,8 @@ func (r *Replica) successor() (kvpb.StoreID, error) {
 		if !ok || !m.Type.VotesNew() || m.Replica == r.replicaID || !heard || r.store.Silent(m.Store) {
 			continue
 		}
-		if best.Store == 0 || m.Type == kvpb.Incoming && best.Type != kvpb.Incoming ||
-			m.Type == best.Type && p.Match > bestMatch {
+		if best.Store == 0 || (m.Type == kvpb.Incoming && best.Type != kvpb.Incoming) ||
+			(m.Type == best.Type && p.Match > bestMatch) {
 			best, bestMatch = m, p.Match
 		}
 	}

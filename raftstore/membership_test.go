@@ -41,7 +41,7 @@ func awaitMembers(t *testing.T, machines []*machine, id kvpb.RangeID, allowed ..
 			slices.ContainsFunc(allowed, func(a []kvpb.StoreID) bool { return slices.Equal(a, members) })
 		for _, m := range machines {
 			r, here := m.store.Replica(id)
-			if here != slices.Contains(members, m.id) || here && r.Descriptor().Generation != d.Generation {
+			if here != slices.Contains(members, m.id) || (here && r.Descriptor().Generation != d.Generation) {
 				ok = false
 			}
 		}

@@ -49,7 +49,8 @@ func (l *proposalList) remove(id uint64) *Proposal {
 	var before *Proposal
 	for link := &l.first; *link != nil; before, link = *link, &(*link).next {
 		if p := *link; p.id == id {
-			if *link, p.next = p.next, nil; p == l.last {
+			*link, p.next = p.next, nil
+			if p == l.last {
 				l.last = before
 			}
 			return p

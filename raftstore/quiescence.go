@@ -172,7 +172,7 @@ func (r *Replica) leaderMayQuiesceLocked() bool {
 			caughtUp = false
 		}
 	})
-	if !caughtUp || r.quiescence.appliedAt != r.mu.log.last && len(d.Replicas) > 1 {
+	if !caughtUp || (r.quiescence.appliedAt != r.mu.log.last && len(d.Replicas) > 1) {
 		return false
 	}
 	for _, m := range d.Replicas {
@@ -353,7 +353,7 @@ func (s *Store) wakeQueued(room int) {
 		}
 		r.mu.Lock()
 		if !r.quiescence.active && !r.mu.removed &&
-			(r.quiescence.needsWakeup || !r.leads() && !r.fortifiesLeaderLocked()) {
+			(r.quiescence.needsWakeup || (!r.leads() && !r.fortifiesLeaderLocked())) {
 			r.quiescence.needsWakeup = false
 			if r.mu.leader == 0 && r.election.campaignIn == 0 {
 				r.election.campaignIn = 1
@@ -373,7 +373,8 @@ func (s *Store) nextWakeup() (r *Replica, first bool) {
 	s.wakeMu.Lock()
 	defer s.wakeMu.Unlock()
 	line := &s.wakeQueues.preferred
-	if first = len(*line) > 0; !first {
+	first = len(*line) > 0
+	if !first {
 		line = &s.wakeQueues.others
 	}
 	if len(*line) == 0 {
@@ -381,7 +382,8 @@ func (s *Store) nextWakeup() (r *Replica, first bool) {
 	}
 	r = (*line)[0]
 	(*line)[0] = nil
-	if *line = (*line)[1:]; len(*line) == 0 {
+	*line = (*line)[1:]
+	if len(*line) == 0 {
 		*line = nil
 	}
 	return r, first

@@ -272,7 +272,8 @@ func (r *Replica) processRawNode() (more bool, err error) {
 			r.step(answer)
 		}
 	}
-	if more = len(r.mu.inbox) > 0 || r.mu.commits.due || r.mu.node.HasReady(); !more {
+	more = len(r.mu.inbox) > 0 || r.mu.commits.due || r.mu.node.HasReady()
+	if !more {
 		r.maybeEnterFastPathLocked()
 	}
 	return more, nil

@@ -232,7 +232,10 @@ func (r *Replica) spansToRewrite(q *RewriteRequest) ([]kvpb.Span, error) {
 		return nil, fmt.Errorf("the bounds of range %d have changed", r.id)
 	}
 	indexes, err := engine.DividedIndexes(r.store.Engines.State, b)
-	if err := cmp.Or(err, checkIndexes(q.Indexes)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := checkIndexes(q.Indexes); err != nil {
 		return nil, err
 	}
 	indexes = append(indexes, q.Indexes...)

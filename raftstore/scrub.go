@@ -143,7 +143,7 @@ func (c *Scrubber) Run(ctx context.Context) {
 		if record.Finished == 0 || time.Until(record.FinishedAt) > interval { // The clock may have been set back.
 			due = started.Add(min(interval, firstScrubDelay))
 		}
-		if requested > record.Begun || record.Begun == record.Finished && !time.Now().Before(due) {
+		if requested > record.Begun || (record.Begun == record.Finished && !time.Now().Before(due)) {
 			record.Begun, record.Verified = max(record.Begun+1, requested), engine.SSTableID{}
 		}
 		if record.Begun > record.Finished {

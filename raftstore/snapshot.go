@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,7 +79,9 @@ func dataSpanOf(b kvpb.Bounds) int {
 func clearBounds(state engine.Reader, w *pebble.Batch, b kvpb.Bounds) error {
 	global, err := engine.Spans(state, b)
 	for _, s := range engineSpans(global...) {
-		err = cmp.Or(err, w.DeleteRange(s.from, s.to, nil))
+		if err == nil {
+			err = w.DeleteRange(s.from, s.to, nil)
+		}
 	}
 	return err
 }
@@ -212,7 +213,7 @@ func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message)
 	status := raft.SnapshotFinish
 	if !r.awaitInitialSnapshot(to.Replica) {
 		others := func(m kvpb.ReplicaDescriptor) bool {
-			return m.Replica == r.replicaID || m.Replica != to.Replica && !r.store.Silent(m.Store)
+			return m.Replica == r.replicaID || (m.Replica != to.Replica && !r.store.Silent(m.Store))
 		}
 		if r.store.BeforeSnapshot != nil && r.Descriptor().HasQuorum(others) {
 			r.store.BeforeSnapshot(r.store.ctx, r)
@@ -413,7 +414,7 @@ func (r *Replica) discard() error {
 // A replica that was removed while it was unreachable has no other way to learn that.
 func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 	d := r.Descriptor()
-	if now.Range != r.id || now.Generation < d.Generation || now.Generation == d.Generation && r.isMember() {
+	if now.Range != r.id || now.Generation < d.Generation || (now.Generation == d.Generation && r.isMember()) {
 		return nil
 	}
 	if _, still := replicaByID(now, r.replicaID); still {

@@ -144,7 +144,8 @@ func pull(write func(io.Writer) error) *pulled {
 func (p *pulled) Read(b []byte) (n int, err error) {
 	for more := true; n < len(b); {
 		if len(p.rest) == 0 {
-			if p.rest, more = p.next(); !more {
+			p.rest, more = p.next()
+			if !more {
 				return n, cmp.Or(p.err, io.EOF)
 			}
 		}

@@ -395,7 +395,8 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 	}
 	cancel()
 	counting.Store(false)
-	if reached = then.Load() != nil; reached {
+	reached = then.Load() != nil
+	if reached {
 		victim.wrap = nil
 		victim.crash()
 		victim.fs = then.Load()

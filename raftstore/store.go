@@ -349,7 +349,8 @@ func inParallel(n int, f func(i int) error) error {
 	for w := range errs {
 		working.Go(func() {
 			for i := int(next.Add(1)) - 1; i < n && !failed.Load(); i = int(next.Add(1)) - 1 {
-				if errs[w] = f(i); errs[w] != nil {
+				errs[w] = f(i)
+				if errs[w] != nil {
 					failed.Store(true)
 				}
 			}

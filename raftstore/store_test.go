@@ -49,7 +49,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []Message) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, m := range messages {
-		if n.cut[e.from] || n.cut[to] || n.random.Float64() < n.loss || n.drop != nil && n.drop(to, m.Raft) {
+		if n.cut[e.from] || n.cut[to] || n.random.Float64() < n.loss || (n.drop != nil && n.drop(to, m.Raft)) {
 			continue
 		}
 		// Encode the message, so that stores share no memory.

@@ -139,7 +139,7 @@ func (t *Txn) CanTakeSnapshot() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.hasNoReadsLocked() && !t.pinned &&
-		(t.options.Isolation == kvpb.ReadCommitted || t.buffer.empty() && !t.hasIntents)
+		(t.options.Isolation == kvpb.ReadCommitted || (t.buffer.empty() && !t.hasIntents))
 }
 
 // DiscardReads forgets the reads at the current snapshot. CanTakeSnapshot must have held before them, they must have

@@ -148,7 +148,7 @@ func TestSpansAreCondensedWithinTheirBound(t *testing.T) {
 	spans := mergeSpans(s.spans)
 	for _, key := range added {
 		i := sort.Search(len(spans), func(i int) bool { return string(spans[i].Key) > key })
-		if i == 0 || string(spans[i-1].Key) != key && string(spans[i-1].EndKey) <= key {
+		if i == 0 || (string(spans[i-1].Key) != key && string(spans[i-1].EndKey) <= key) {
 			t.Fatalf("%s is not covered", key)
 		}
 	}
@@ -170,12 +170,12 @@ func TestSpansOfABufferCoverItsKeys(t *testing.T) {
 		for _, k := range b.sorted() {
 			for _, span := range s.spans {
 				if bytes.Equal(span.Key, k.key) ||
-					bytes.Compare(span.Key, k.key) < 0 && bytes.Compare(k.key, span.EndKey) < 0 {
+					(bytes.Compare(span.Key, k.key) < 0 && bytes.Compare(k.key, span.EndKey) < 0) {
 					covered++
 				}
 			}
 		}
-		if covered != count+1 || len(s.spans[0].EndKey) > 0 || count == 5000 && len(s.spans) > 200 {
+		if covered != count+1 || len(s.spans[0].EndKey) > 0 || (count == 5000 && len(s.spans) > 200) {
 			t.Errorf("%d keys: %d are covered by %d spans, the first %q", count+1, covered, len(s.spans), s.spans[0])
 		}
 	}

@@ -21,7 +21,8 @@ func (t *Txn) exchangeClaim(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Ba
 	t.inFlight++
 	t.mu.Unlock()
 	c.UncertaintyLimit = c.ReadTimestamp
-	if b.Txn, b.Gateway = &c, t.db.config.Node; b.Wait == kvpb.WaitSkip {
+	b.Txn, b.Gateway = &c, t.db.config.Node
+	if b.Wait == kvpb.WaitSkip {
 		b.SkipAbove = c.ReadTimestamp
 	}
 	response, err := t.db.config.Sender.Send(ctx, b)

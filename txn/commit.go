@@ -2,7 +2,6 @@ package txn
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -284,14 +283,17 @@ func (t *Txn) refreshWrites(ctx context.Context) (err error) {
 // before it returns. It is called with t.mu held and unlocks it.
 func (t *Txn) commitReads(ctx context.Context) error {
 	at, locks := t.txn.ReadTimestamp, t.excludesOthersLocked()
-	if locks || t.session != nil || !t.deadline.IsEmpty() && t.deadline.Less(at) {
+	if locks || t.session != nil || (!t.deadline.IsEmpty() && t.deadline.Less(at)) {
 		t.state = stateCommitting
 		t.mu.Unlock()
 		err := t.extendDeadline(ctx, at)
 		if err == nil && !locks {
 			err = t.session.confirm(ctx, at)
 		} else if err == nil {
-			err = cmp.Or(t.confirmLocks(ctx, at), t.confirmPending(ctx))
+			err = t.confirmLocks(ctx, at)
+			if err == nil {
+				err = t.confirmPending(ctx)
+			}
 		}
 		t.mu.Lock()
 		t.state.stopCommitting()

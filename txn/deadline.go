@@ -83,7 +83,8 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 			}
 		}
 		at, missed := missedDeadline(err)
-		if extensions++; !missed || extensions > maxExtensions {
+		extensions++
+		if !missed || extensions > maxExtensions {
 			return nil, err
 		}
 		if err := t.commitLater(ctx, end, at); err != nil {

@@ -25,8 +25,8 @@ const (
 // set if the commit is about to send these writes. Otherwise they must be certain to stay in the buffer.
 func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
 	if t.options.Isolation.IsWeak() || t.options.StableSnapshot || t.state == stateCommitting ||
-		!final && t.held.mark > 0 ||
-		t.buffer.empty() && len(requests) == 0 || t.reads.condensedBytes > 0 ||
+		(!final && t.held.mark > 0) ||
+		(t.buffer.empty() && len(requests) == 0) || t.reads.condensedBytes > 0 ||
 		max(len(t.reads.spans), len(t.locks.spans), len(requests)) > maxDeferred {
 		return
 	}

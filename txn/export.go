@@ -46,7 +46,8 @@ func (db *DB) Export(ctx context.Context, e *Export, size int64, buffer *kvpb.Bu
 		return nil, err
 	}
 	rows, resume := response.Responses[0].Rows, response.Responses[0].Resume
-	if e.Span.Key, e.Below = end, (hlc.Timestamp{}); resume != nil {
+	e.Span.Key, e.Below = end, (hlc.Timestamp{})
+	if resume != nil {
 		e.Span.Key = bytes.Clone(resume.Key)
 		if n := len(rows); n > 0 && bytes.Equal(rows[n-1].Key, resume.Key) {
 			e.Below = rows[n-1].Timestamp

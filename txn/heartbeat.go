@@ -133,7 +133,8 @@ func (h *heartbeats) due() (due []*Txn, paused chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.tick++
-	if h.empty++; h.first != nil {
+	h.empty++
+	if h.first != nil {
 		h.empty = 0
 	} else if h.empty >= pauseAfterTicks {
 		h.empty, h.paused = 0, make(chan struct{})
@@ -233,7 +234,7 @@ func (t *Txn) confirmAlive(ctx context.Context, at hlc.Timestamp) error {
 		return nil
 	}
 	record, err := t.beat(ctx)
-	if err == nil && record.Status != kvpb.Pending || errors.As(err, new(*kvpb.TransactionAbortedError)) {
+	if (err == nil && record.Status != kvpb.Pending) || errors.As(err, new(*kvpb.TransactionAbortedError)) {
 		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost}
 	}
 	return unambiguous(err)

@@ -31,7 +31,8 @@ func TestExportReturnsEachVersionOnce(t *testing.T) {
 	for range 200 {
 		name := byte('a' + random.IntN(5))
 		r := kvpb.Request{Kind: kvpb.Put, Key: []byte{4, name}, Value: make([]byte, random.IntN(3))}
-		if live[name] = !live[name] || random.IntN(3) > 0; !live[name] {
+		live[name] = !live[name] || random.IntN(3) > 0
+		if !live[name] {
 			r.Kind, r.Value = kvpb.Delete, nil
 		}
 		written = append(written, kvpb.KeyValue{Key: r.Key, Value: r.Value, Timestamp: send(r).Timestamp})
@@ -50,7 +51,8 @@ func TestExportReturnsEachVersionOnce(t *testing.T) {
 		for !e.Done() {
 			size := 1 + random.IntN(40)
 			rows, err := db.Export(t.Context(), &e, int64(size), nil)
-			if got = append(got, rows...); err != nil || len(rows) > size {
+			got = append(got, rows...)
+			if err != nil || len(rows) > size {
 				t.Fatalf("%d versions for %d bytes: %v", len(rows), size, err)
 			}
 		}

@@ -52,7 +52,8 @@ type held struct {
 func (h *held) add(r heldRead) {
 	r.mark = h.mark
 	h.reads = append(h.reads, r)
-	if h.sizeBytes += spanSize(&r.span); h.sizeBytes <= maxHeldBytes {
+	h.sizeBytes += spanSize(&r.span)
+	if h.sizeBytes <= maxHeldBytes {
 		return
 	}
 	for i := range h.reads {

@@ -85,7 +85,7 @@ func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 		}
 	}
 	l.pairs, l.last = kvpb.AppendPair(l.pairs, key, value), at
-	if len(l.pairs) < loadTableBytes || !l.ascending && len(l.pairs) < loadSortBytes {
+	if len(l.pairs) < loadTableBytes || (!l.ascending && len(l.pairs) < loadSortBytes) {
 		return nil
 	}
 	return l.flush(ctx, false)

@@ -96,7 +96,8 @@ func mergeRuns(runs [][]byte, visit func(key, value []byte) error) error {
 		if err := visit(r.key, r.value); err != nil {
 			return err
 		}
-		if previous = append(previous[:0], r.key...); r.next() {
+		previous = append(previous[:0], r.key...)
+		if r.next() {
 			heap.Fix(&readers, 0)
 		} else {
 			heap.Pop(&readers)

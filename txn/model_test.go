@@ -60,7 +60,8 @@ func (m model) write(q *kvpb.Request) (response string, ok bool) {
 	case kvpb.Delete:
 		delete(m, key)
 	case kvpb.Increment:
-		if a.Int = q.Delta; m[key] != nil {
+		a.Int = q.Delta
+		if m[key] != nil {
 			a.Int += int64(binary.BigEndian.Uint64(m[key]))
 		}
 		m[key] = counter(a.Int)
@@ -138,7 +139,10 @@ func (m model) send(t *testing.T, x *txn.Txn, random *rand.Rand, commit bool) (_
 		q, want, holds := &requests[i], "", true
 		if reads {
 			want = m.read(q)
-		} else if want, holds = next.write(q); !holds {
+		} else {
+			want, holds = next.write(q)
+		}
+		if !holds {
 			if !errors.As(err, new(*kvpb.ConditionFailedError)) {
 				t.Fatalf("the condition of request %d of %v does not hold, but the error is %v", i, requests, err)
 			}

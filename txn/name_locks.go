@@ -80,7 +80,7 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	}
 	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
-	t.interrupted = t.interrupted || err != nil && ctx.Err() != nil
+	t.interrupted = t.interrupted || (err != nil && ctx.Err() != nil)
 	over := t.state.over() || t.txn.ID != present.ID
 	committing, prepared := t.state == stateCommitting, t.state == statePrepared
 	if err == nil && !over {
@@ -150,7 +150,8 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 func (t *Txn) releaseLateNames() {
 	t.mu.Lock()
 	spans := t.lateNames
-	if t.lateNames = nil; !t.state.over() || len(spans) == 0 {
+	t.lateNames = nil
+	if !t.state.over() || len(spans) == 0 {
 		t.mu.Unlock()
 		return
 	}

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -83,7 +82,10 @@ func (t *Txn) sendFlush(ctx context.Context, b sortedKeys, checks lockChecks, ma
 		checks.stamp(requests)
 		batch := &kvpb.BatchRequest{Header: kvpb.Header{LockMark: mark}, Requests: requests}
 		if _, _, err := t.sendWithRefresh(ctx, batch, t.maxRefreshes()); err != nil {
-			return cmp.Or(deferredCheckFailed(err, b.get), unambiguous(err))
+			if err := deferredCheckFailed(err, b.get); err != nil {
+				return err
+			}
+			return unambiguous(err)
 		}
 		b = b[len(requests):]
 	}
@@ -156,8 +158,8 @@ func (t *Txn) awaitOverlappingFlushes(ctx context.Context, requests []kvpb.Reque
 		for _, f := range flushes {
 			for i := range requests {
 				q := &requests[i]
-				if len(q.EndKey) > 0 && f.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) ||
-					len(q.EndKey) == 0 && q.Kind != kvpb.Put && q.Kind != kvpb.Delete && f.buffer.get(q.Key) != nil {
+				if (len(q.EndKey) > 0 && f.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey})) ||
+					(len(q.EndKey) == 0 && q.Kind != kvpb.Put && q.Kind != kvpb.Delete && f.buffer.get(q.Key) != nil) {
 					return true
 				}
 			}

@@ -2,7 +2,6 @@ package txn
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -115,7 +114,10 @@ func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
 func (t *Txn) prepareRecord(ctx context.Context) error {
 	// The persisted locks protect the transaction from now on. Its deadline and its locks must have held until now.
 	now := t.db.config.Clock.Now()
-	if err := cmp.Or(t.extendDeadline(ctx, now), t.confirmLocks(ctx, now)); err != nil {
+	if err := t.extendDeadline(ctx, now); err != nil {
+		return err
+	}
+	if err := t.confirmLocks(ctx, now); err != nil {
 		return err
 	}
 	var reads []kvpb.Span

@@ -86,7 +86,7 @@ func (t *Txn) sendWithRefresh(
 			end.Deadline = t.commitDeadlineLocked()
 		}
 		// A scan with Follows keeps the locks that it has taken before a wait, so it must then return the same rows.
-		if t.options.StableSnapshot || b.Follows && b.MaxKeys > 0 {
+		if t.options.StableSnapshot || (b.Follows && b.MaxKeys > 0) {
 			b.CanForwardReadTimestamp = false
 		}
 		b.Opens = !t.sent && len(b.Requests) == 1
@@ -302,7 +302,8 @@ func (t *Txn) fail(err error) error {
 	case *kvpb.TransactionAbortedError:
 		t.mu.Lock()
 		t.failed = err
-		if t.victim = d.Reason == kvpb.AbortDeadlock && t.lockLog.on; t.victim {
+		t.victim = d.Reason == kvpb.AbortDeadlock && t.lockLog.on
+		if t.victim {
 			t.mu.Unlock()
 		} else {
 			t.abandon()

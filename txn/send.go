@@ -374,7 +374,7 @@ const maxLockedKeys = 32
 func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response) {
 	for i := range requests {
 		q := &requests[i]
-		if q.Lock == kvpb.LockNone || q.Kind != kvpb.Scan && q.Kind != kvpb.ReverseScan {
+		if q.Lock == kvpb.LockNone || (q.Kind != kvpb.Scan && q.Kind != kvpb.ReverseScan) {
 			continue
 		}
 		if responses != nil {
@@ -438,7 +438,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	kinds := classify(b.Requests)
 	t.shown.noteRequests(b)
 	p := t.planLocked(b, kinds)
-	locking := kinds.locks && !b.Probe || kinds.conditions && len(p.requests) > 0
+	locking := (kinds.locks && !b.Probe) || (kinds.conditions && len(p.requests) > 0)
 	if locking {
 		if len(t.reads.spans) <= fewDeferred {
 			t.deferReadsLocked(nil, false)
@@ -479,7 +479,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.noteSeen(p.requests, got, readAt, b.Blind)
 		}
 		tracked := p.requests
-		if b.Untracked || locksSuffice && !kinds.reads && lockedAllAsAbsent(tracked, got) {
+		if b.Untracked || (locksSuffice && !kinds.reads && lockedAllAsAbsent(tracked, got)) {
 			tracked = nil
 		}
 		if b.Blind && locksSuffice && lockedAllAsExisting(tracked, got) {
@@ -586,7 +586,8 @@ func (b *Batch) inOrder(responses []kvpb.Response) []kvpb.Response {
 	}
 	postponed := false
 	for i := range responses {
-		if postponed = postponed || responses[i].Resume != nil; postponed {
+		postponed = postponed || responses[i].Resume != nil
+		if postponed {
 			responses[i] = kvpb.Response{Resume: &kvpb.Span{Key: b.Requests[i].Key}}
 		}
 	}
@@ -623,7 +624,8 @@ func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) 
 			spans = append(spans, s)
 			continue
 		}
-		if s = scanned(q, a); bytes.Compare(s.Key, s.EndKey) < 0 {
+		s = scanned(q, a)
+		if bytes.Compare(s.Key, s.EndKey) < 0 {
 			spans = append(spans, s)
 		}
 	}
@@ -779,7 +781,7 @@ func increment(q *kvpb.Request, present []byte) (int64, error) {
 	default:
 		now = int64(binary.BigEndian.Uint64(present))
 	}
-	if q.Delta > 0 && now > math.MaxInt64-q.Delta || q.Delta < 0 && now < math.MinInt64-q.Delta {
+	if (q.Delta > 0 && now > math.MaxInt64-q.Delta) || (q.Delta < 0 && now < math.MinInt64-q.Delta) {
 		return 0, &kvpb.RequestError{Message: "counter overflow"}
 	}
 	return now + q.Delta, nil

@@ -95,7 +95,7 @@ func TestACommitPastItsDeadlineNeedsAnExtension(t *testing.T) {
 				must(t, x.Flush(t.Context()))
 			}
 			err := x.Commit(t.Context())
-			if extends && err != nil || !extends && !isRetry(err, kvpb.RetryDeadline) {
+			if (extends && err != nil) || (!extends && !isRetry(err, kvpb.RetryDeadline)) {
 				t.Errorf("%s: %v", name, err)
 			}
 			must(t, x.Rollback(t.Context()))
@@ -240,7 +240,7 @@ func TestAnEarlierViewMovesOnlyIfItsReadsAreUnchanged(t *testing.T) {
 		}
 		b := &txn.Batch{Requests: []kvpb.Request{locking(get("b"), kvpb.LockUpdate)}, View: &view}
 		got, err := x.Send(t.Context(), b)
-		if changed && !txn.IsRetryable(err) || !changed && (err != nil || string(got[0].Value) != "2") {
+		if (changed && !txn.IsRetryable(err)) || (!changed && (err != nil || string(got[0].Value) != "2")) {
 			t.Errorf("changed: %t; got %v, %v", changed, got, err)
 		}
 		must(t, x.Rollback(t.Context()))
@@ -285,7 +285,7 @@ func TestSharedReadsAreValidated(t *testing.T) {
 		}
 		commit(t, db, get("b")) // This read pushes the write below.
 		_, err = x.Send(t.Context(), &txn.Batch{Requests: []kvpb.Request{put("b", "1")}, Commit: true})
-		if changed != txn.IsRetryable(err) || !changed && err != nil {
+		if changed != txn.IsRetryable(err) || (!changed && err != nil) {
 			t.Errorf("changed: %t; the commit returned %v", changed, err)
 		}
 		must(t, x.Rollback(t.Context()))
@@ -313,7 +313,7 @@ func TestSharedReadsOfAnEarlierViewAreValidated(t *testing.T) {
 		// The locking read moves the view's snapshot before the gateway has learned of the Reader's reads.
 		commit(t, db, put("b", "2"))
 		mustSend(t, x, &txn.Batch{Requests: []kvpb.Request{locking(get("b"), kvpb.LockUpdate)}, View: &view})
-		if err := x.AddReads(t.Context(), shared, spans); changed != txn.IsRetryable(err) || !changed && err != nil {
+		if err := x.AddReads(t.Context(), shared, spans); changed != txn.IsRetryable(err) || (!changed && err != nil) {
 			t.Errorf("changed: %t; AddReads returned %v", changed, err)
 		}
 		must(t, x.Rollback(t.Context()))
@@ -345,7 +345,7 @@ func TestAProbeWaitsOnlyForChanges(t *testing.T) {
 	for name, waits := range map[string]bool{"a": false, "b": true} {
 		b := &txn.Batch{Requests: []kvpb.Request{get(name)}, AwaitsChanges: true, Wait: kvpb.WaitError}
 		_, err := db.Begin(txn.Options{}).Send(t.Context(), b)
-		if waits != errors.As(err, new(*kvpb.LockNotAvailableError)) || !waits && err != nil {
+		if waits != errors.As(err, new(*kvpb.LockNotAvailableError)) || (!waits && err != nil) {
 			t.Errorf("probing %s: %v", name, err)
 		}
 	}
@@ -388,8 +388,8 @@ func TestASampleRepresentsItsSpan(t *testing.T) {
 			found := commit(t, db, kvpb.Request{Kind: kvpb.Scan, Key: p.Key, EndKey: p.EndKey})[0].Rows
 			estimate += p.Weight * float64(len(found))
 		}
-		if size < rows*rowBytes/2 || size > 2*rows*rowBytes || space == 0 && len(parts) > 0 ||
-			space > 0 && (estimate < rows/2 || estimate > 2*rows) {
+		if size < rows*rowBytes/2 || size > 2*rows*rowBytes || (space == 0 && len(parts) > 0) ||
+			(space > 0 && (estimate < rows/2 || estimate > 2*rows)) {
 			t.Errorf("one part per %d bytes: %d parts stand for %.0f rows in %d bytes", space, len(parts), estimate,
 				size)
 		}
@@ -404,7 +404,7 @@ func TestSessionLocksExcludeOtherClients(t *testing.T) {
 	try := func(c *txn.SessionLocks, shared, want bool) {
 		t.Helper()
 		err := c.Acquire(t.Context(), name, txn.SessionLockOptions{Shared: shared, Wait: kvpb.WaitError})
-		if want && err != nil || !want && !errors.As(err, new(*kvpb.LockNotAvailableError)) {
+		if (want && err != nil) || (!want && !errors.As(err, new(*kvpb.LockNotAvailableError))) {
 			t.Fatalf("got %v", err)
 		}
 	}

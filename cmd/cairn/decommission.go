@@ -171,7 +171,8 @@ func waitEmpty(
 			if err != nil {
 				return err
 			}
-			if members = ended; allGone(members) {
+			members = ended
+			if allGone(members) {
 				break
 			}
 		}

@@ -93,7 +93,7 @@ func (f *flashbackFlags) run(ctx context.Context, c *adminClient, in io.Reader) 
 func (f *flashbackFlags) enterDatabase(ctx context.Context, c *adminClient) error {
 	exists := false
 	err := c.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", f.database).Scan(&exists)
-	if err != nil || f.database == "" || !exists && f.tables == nil {
+	if err != nil || f.database == "" || (!exists && f.tables == nil) {
 		return err
 	}
 	_ = c.Close(ctx) // It has changed nothing.
@@ -160,7 +160,7 @@ func (f *flashbackFlags) call(ctx context.Context, c *adminClient, function stri
 	var err error
 	for range flashbackAttempts {
 		rows, err = c.printTable(ctx, "SELECT * FROM "+text, parameters...)
-		if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "40001" && e.Code != "40P01" {
+		if e, ok := errors.AsType[*pgconn.PgError](err); !ok || (e.Code != "40001" && e.Code != "40P01") {
 			break
 		}
 	}

@@ -338,7 +338,8 @@ func shellCommand(words []string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
 		word = urlSecret.ReplaceAllString(word, "${1}${3}REDACTED${2}")
-		if quoted[i] = word; !plainWord.MatchString(word) {
+		quoted[i] = word
+		if !plainWord.MatchString(word) {
 			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}
 	}

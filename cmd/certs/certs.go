@@ -156,7 +156,7 @@ func (s *Set) IsNode(state tls.ConnectionState) bool {
 // IsAdministrator reports whether the peer of a connection has the administrator's certificate or a node's.
 func (s *Set) IsAdministrator(state tls.ConnectionState) bool {
 	peer := verifiedPeer(state)
-	return peer != nil && peer.Subject.CommonName == Administrator || s.IsNode(state)
+	return (peer != nil && peer.Subject.CommonName == Administrator) || s.IsNode(state)
 }
 
 func verifiedPeer(state tls.ConnectionState) *x509.Certificate {

@@ -77,7 +77,8 @@ func (all *sessions) add(s *session) string {
 	count, oldest := 0, hash
 	for h, other := range all.byToken {
 		if other.user == s.user {
-			if count++; other.used.Before(all.byToken[oldest].used) {
+			count++
+			if other.used.Before(all.byToken[oldest].used) {
 				oldest = h
 			}
 		}

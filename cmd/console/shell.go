@@ -100,7 +100,8 @@ func (o *shellOutput) CopyData(line []byte) {
 }
 
 func (o *shellOutput) Complete(tag string) {
-	if o.current.Tag = tag; o.fits(len(tag)) || o.current.Columns != nil {
+	o.current.Tag = tag
+	if o.fits(len(tag)) || o.current.Columns != nil {
 		o.Results = append(o.Results, o.current)
 	}
 	o.current = shellResult{}

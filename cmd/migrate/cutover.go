@@ -147,7 +147,8 @@ func (m *migration) compare(ctx context.Context, tables []table) (differences []
 		if err := both.Wait(); err != nil {
 			return nil, fmt.Errorf("comparing table %s: %w", t.Name, err)
 		}
-		if done += t.Rows + 1; source != target {
+		done += t.Rows + 1
+		if source != target {
 			const format = "%s: %d rows with checksum %s on PostgreSQL, %d with %s on Cairn"
 			line := fmt.Sprintf(format, t.Name, source.rows, source.sum, target.rows, target.sum)
 			differences = append(differences, line)

@@ -68,7 +68,7 @@ func (t *stall) isHopeless(s state) bool {
 		t.first = s
 	}
 	retries := s.failures - t.first.failures
-	return retries >= maxTemporaryRetries || retries >= maxPermanentRetries && isPermanent(s.failure)
+	return retries >= maxTemporaryRetries || (retries >= maxPermanentRetries && isPermanent(s.failure))
 }
 
 // sqlState matches a code in the text of an error. If PostgreSQL has reported the error, its code comes first.

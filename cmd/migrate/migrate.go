@@ -135,7 +135,7 @@ var errNotBegun = errors.New("no migration into this database is in progress; st
 
 // run calls attempt with new connections until it ends for another reason than the failure of a node or a connection.
 func run(ctx context.Context, c Config, attempt func(*migration) error) error {
-	if !strings.HasPrefix(c.From, "postgres://") && !strings.HasPrefix(c.From, "postgresql://") || c.To == "" {
+	if (!strings.HasPrefix(c.From, "postgres://") && !strings.HasPrefix(c.From, "postgresql://")) || c.To == "" {
 		return errors.New("--from and --to must be URLs, such as postgres://user@host:5432/database")
 	}
 	said := map[string]bool{}
@@ -153,7 +153,7 @@ func run(ctx context.Context, c Config, attempt func(*migration) error) error {
 			return nil
 		case ctx.Err() != nil:
 			return errors.New("interrupted; a replication that has begun continues; run the command again to resume")
-		case !lost && !isTemporary(err) || time.Since(reached) > reconnectTimeout || failures == maxFailures:
+		case (!lost && !isTemporary(err)) || time.Since(reached) > reconnectTimeout || failures == maxFailures:
 			return err
 		}
 		m.say("Trying again after an error: %v", err)

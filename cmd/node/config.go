@@ -207,7 +207,7 @@ func (c *Config) OwnProcess() {
 // isUnspecified reports whether host is a wildcard address, such as 0.0.0.0.
 func isUnspecified(host string) bool {
 	ip := net.ParseIP(host)
-	return host == "" || ip != nil && ip.IsUnspecified()
+	return host == "" || (ip != nil && ip.IsUnspecified())
 }
 
 func isLoopback(host string) bool {

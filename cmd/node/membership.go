@@ -86,7 +86,8 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	// Check again while adding the member, so that a concurrent finalization either sees the node or rejects it.
 	var refusal *cluster.RefusedError
 	s, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
-		if refusal = mayJoin(r.Binary, s.Version, s.Target); refusal != nil {
+		refusal = mayJoin(r.Binary, s.Version, s.Target)
+		if refusal != nil {
 			return s, nil
 		}
 		next := s.Next()

@@ -60,7 +60,7 @@ func describeLossesOf(schema catalog.Image, d catalog.Descriptor, gaps engine.Ga
 	id := uint32(d.Head().ID)
 	relation, isRelation := d.(catalog.Relation)
 	table, isTable := d.(*catalog.Table)
-	if !isRelation || !isTable && len(gaps.Within(prefixSpan(keys.Table(id)))) == 0 {
+	if !isRelation || (!isTable && len(gaps.Within(prefixSpan(keys.Table(id)))) == 0) {
 		return nil
 	}
 	name := d.Head().Name

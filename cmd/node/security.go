@@ -138,7 +138,7 @@ func (n *Node) identify(conn net.Conn) rpc.Identity {
 
 // isAdministrator reports whether an HTTP request may see the process's internals.
 func (n *Node) isAdministrator(r *http.Request) bool {
-	return !n.secure() || r.TLS != nil && n.certs().IsAdministrator(*r.TLS)
+	return !n.secure() || (r.TLS != nil && n.certs().IsAdministrator(*r.TLS))
 }
 
 // dialFunc returns how the node connects to other nodes.

@@ -72,13 +72,20 @@ func defaultSettings() *cluster.Settings {
 func (t topology) RestoreSettings(ctx context.Context, settings []byte) error {
 	_, err := t.node.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		own, err := json.Marshal(s.Settings) // This omits the settings that have not been set.
+		if err != nil {
+			return nil, err
+		}
 		next := s.Next()
-		err = cmp.Or(err, json.Unmarshal(settings, &next.Settings), json.Unmarshal(own, &next.Settings))
+		for _, source := range [][]byte{settings, own} {
+			if err := json.Unmarshal(source, &next.Settings); err != nil {
+				return nil, err
+			}
+		}
 		next.Settings.HoldVersion = s.Settings.HoldVersion
 		if next.Settings == s.Settings {
-			return s, err
+			return s, nil
 		}
-		return next, err
+		return next, nil
 	})
 	return err
 }

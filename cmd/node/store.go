@@ -124,7 +124,7 @@ func makePrivate(dir string) error {
 	shared := false
 	for _, entry := range entries {
 		if name := entry.Name(); !slices.Contains(own, name) {
-			shared = shared || name != "lost+found" && !strings.HasPrefix(name, damagedPrefix)
+			shared = shared || (name != "lost+found" && !strings.HasPrefix(name, damagedPrefix))
 			continue
 		}
 		err := filepath.WalkDir(filepath.Join(dir, entry.Name()), func(path string, _ fs.DirEntry, err error) error {

@@ -37,12 +37,14 @@ func (n *Node) watchChangeStreams() {
 			var maxFeedLag, maxSlotLag time.Duration
 			var failingFeeds, inactiveSlots float64
 			for _, s := range statuses {
-				if maxFeedLag = max(maxFeedLag, s.Lag(n.clock)); s.Problem != "" {
+				maxFeedLag = max(maxFeedLag, s.Lag(n.clock))
+				if s.Problem != "" {
 					failingFeeds++
 				}
 			}
 			for _, slot := range all {
-				if maxSlotLag = max(maxSlotLag, now.Sub(slot.Confirmed.Timestamp().Time())); slot.PID == 0 {
+				maxSlotLag = max(maxSlotLag, now.Sub(slot.Confirmed.Timestamp().Time()))
+				if slot.PID == 0 {
 					inactiveSlots++
 				}
 			}

@@ -110,7 +110,8 @@ func (s *shell) toggle(name string, setting *bool, argument string) error {
 	if argument != "" && argument != "on" && argument != "off" {
 		return fmt.Errorf("%q is neither on nor off", argument)
 	}
-	if *setting = argument == "on" || argument == "" && !*setting; *setting {
+	*setting = argument == "on" || (argument == "" && !*setting)
+	if *setting {
 		s.printer.Notice(name + " is on.")
 	} else {
 		s.printer.Notice(name + " is off.")

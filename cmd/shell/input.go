@@ -105,7 +105,8 @@ type copyData struct {
 
 func (c *copyData) Read(p []byte) (int, error) {
 	if c.line == "" && c.err == nil {
-		if c.line, c.err = c.from.readLine(">> "); strings.TrimRight(c.line, "\r\n") == `\.` {
+		c.line, c.err = c.from.readLine(">> ")
+		if strings.TrimRight(c.line, "\r\n") == `\.` {
 			c.err = io.EOF
 		}
 	}

@@ -45,9 +45,13 @@ func (p *printer) Row(values [][]byte) {
 	for i, v := range values {
 		row[i] = printable(string(v))
 	}
-	if p.rows++; p.expanded {
+	p.rows++
+	if p.expanded {
 		p.printRecord(row)
-	} else if p.page = append(p.page, row); len(p.page) == pageRows {
+		return
+	}
+	p.page = append(p.page, row)
+	if len(p.page) == pageRows {
 		p.printPage()
 	}
 }
@@ -82,7 +86,7 @@ func (p *printer) printCSV(values [][]byte) {
 	fields := make([]string, len(values))
 	for i, v := range values {
 		text := string(v)
-		if v != nil && text == "" || text == `\.` || strings.ContainsAny(text, ",\"\r\n") {
+		if (v != nil && text == "") || text == `\.` || strings.ContainsAny(text, ",\"\r\n") {
 			text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 		}
 		fields[i] = text

@@ -190,7 +190,8 @@ func (s *shell) execute(ctx context.Context, statement Statement, data input) (e
 		}
 	}
 	s.printer.columns = nil
-	if err := cmp.Or(err, s.printer.out.Flush()); err != nil {
+	flushErr := s.printer.out.Flush()
+	if err := cmp.Or(err, flushErr); err != nil {
 		return errors.New(describeError(err))
 	}
 	if s.timing {

@@ -97,7 +97,8 @@ func (c *client) choose(random *rand.Rand) int {
 		total += int64(s.Weight)
 	}
 	for i, left := 0, random.Int64N(total); ; i++ {
-		if left -= int64(c.Scripts[i].Weight); left < 0 {
+		left -= int64(c.Scripts[i].Weight)
+		if left < 0 {
 			return i
 		}
 	}
@@ -177,8 +178,9 @@ func (c *client) execute(statement string, record *run) (result, error) {
 	inBlock, sent := c.session.inTransaction(), c.timeline.now()
 	r, err := c.session.execute(statement, c.timeout)
 	word, _, _ := strings.Cut(strings.ToUpper(statement[:min(len(statement), 10)]), " ")
-	commits := word == "COMMIT" || word == "END" || !inBlock && word != "BEGIN" && word != "START" && word != "ROLLBACK"
-	commits = commits && (err == nil || isFault(err) || word == "CALL" || word == "DO")
+	autocommits := !inBlock && word != "BEGIN" && word != "START" && word != "ROLLBACK"
+	mayHaveSucceeded := err == nil || isFault(err) || word == "CALL" || word == "DO"
+	commits := (word == "COMMIT" || word == "END" || autocommits) && mayHaveSucceeded
 	var outcome string
 	switch {
 	case err == nil && r.tag == word:

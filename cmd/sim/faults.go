@@ -43,7 +43,7 @@ var nemesisFaults = map[FaultGroup][]nemesis.Fault{
 // ParseFaults returns the groups with the given names for a cluster of the given size. The name "all" stands for all
 // groups that apply to it, and "none" for no group.
 func ParseFaults(names []string, nodes int) (groups []FaultGroup, _ error) {
-	applies := func(g FaultGroup) bool { return nodes > 1 || g != Partition && g != Network }
+	applies := func(g FaultGroup) bool { return nodes > 1 || (g != Partition && g != Network) }
 	for _, name := range names {
 		if g := FaultGroup(name); name != "all" && name != "none" && !slices.Contains(faultGroups, g) {
 			return nil, fmt.Errorf("%q is not all, none or one of %v", name, faultGroups)

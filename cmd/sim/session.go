@@ -90,7 +90,8 @@ func (s *session) execute(statement string, timeout time.Duration) (r result, er
 					r.last[i] = script.Text(string(v))
 				}
 			}
-			if r.count++; r.count <= keptRows {
+			r.count++
+			if r.count <= keptRows {
 				r.first = append(r.first, r.last)
 			}
 		}

@@ -279,7 +279,10 @@ func (s *simulation) verdict(checker *checker) error {
 		}
 	}
 	if err == nil {
-		err = cmp.Or(checker.insist(), s.err())
+		err = checker.insist()
+	}
+	if err == nil {
+		err = s.err()
 	}
 	if v, ok := errors.AsType[*Violation](err); ok {
 		v.timeline = s.timeline.explain(v)

@@ -19,7 +19,7 @@ import (
 // ParseEndpoint checks the HTTP or HTTPS URL of a collector, and adds OTLP's default path if it has none.
 func ParseEndpoint(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
 		return nil, errors.New("expected a URL such as http://localhost:4318")
 	}
 	if u.Path == "" || u.Path == "/" {

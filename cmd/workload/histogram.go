@@ -52,7 +52,8 @@ func (h *Histogram) Count() int64 { return h.count }
 func (h *Histogram) Quantile(share float64) time.Duration {
 	rest := int64(share * float64(h.count))
 	for i, n := range h.buckets {
-		if rest -= n; rest < 0 || n > 0 && rest == 0 && share >= 1 {
+		rest -= n
+		if rest < 0 || (n > 0 && rest == 0 && share >= 1) {
 			return middle(i)
 		}
 	}

@@ -30,7 +30,8 @@ func (t *terminal) newOrder(ctx context.Context) error {
 			quantity: between(t.random, 1, 10),
 		}
 		if t.random.IntN(100) == 0 {
-			if lines[i].supplier = t.otherWarehouse(); lines[i].supplier != t.warehouse {
+			lines[i].supplier = t.otherWarehouse()
+			if lines[i].supplier != t.warehouse {
 				allLocal = 0
 			}
 		}

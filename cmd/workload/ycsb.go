@@ -111,7 +111,8 @@ func (y *YCSB) start(ctx context.Context, c *client) (operation, error) {
 			run   func(context.Context, *client, *letters) error
 		}{{"update", y.mix.update, y.update}, {"insert", y.mix.insert, y.insert}, {"scan", y.mix.scan, y.scan},
 			{"modify", y.mix.modify, y.modify}} {
-			if dice -= kind.share; dice < 0 {
+			dice -= kind.share
+			if dice < 0 {
 				return kind.name, kind.run(ctx, c, text)
 			}
 		}

@@ -43,7 +43,8 @@ func TestScripts(t *testing.T) {
 					r := parseRange(t, line)
 					a := p.Plan(r)
 					if d.Cmd == "lease" {
-						if a = p.PlanLease(r); a.Kind == TransferLease && !p.SparesLeases(r.Leaseholder) &&
+						a = p.PlanLease(r)
+						if a.Kind == TransferLease && !p.SparesLeases(r.Leaseholder) &&
 							r.crowding(r.Leaseholder) == 0 {
 							t.Errorf("store %d spares no leases: %s", r.Leaseholder, describe(a))
 						}

@@ -20,7 +20,7 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
 	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
-	settled := r.Gateway == holder.Node || r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0
+	settled := r.Gateway == holder.Node || (r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0)
 	if settled && !leaves && !r.avoids(holder) {
 		return Action{}
 	}

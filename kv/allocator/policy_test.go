@@ -88,7 +88,8 @@ func TestBlockedDecommissioningIsReported(t *testing.T) {
 				ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Live: true, Decommissioning: i == 1,
 				Locality: Locality{{"region", fmt.Sprint(i / 3)}},
 			}
-			if stores = append(stores, s); i < 3 {
+			stores = append(stores, s)
+			if i < 3 {
 				r.Replicas = append(r.Replicas, kvpb.ReplicaDescriptor{Node: s.Node, Store: s.ID, Type: kvpb.Voter})
 			}
 		}

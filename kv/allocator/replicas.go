@@ -68,7 +68,8 @@ func (p *ClusterView) Plan(r *Range) Action {
 	}
 	var a Action
 	if !slices.ContainsFunc(x.voters, func(m member) bool { return m.state() == Suspect || m.state() == Dead }) {
-		if a = x.conform(); a.None() && !needed {
+		a = x.conform()
+		if a.None() && !needed {
 			a = x.balance()
 		}
 	}
@@ -151,7 +152,7 @@ func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
 // isApart reports whether a store has no voter, and its node has none except the one at index without.
 func (x *plan) isApart(s *store, without int) bool {
 	for i := range x.voters {
-		if m := &x.voters[i]; m.Store == s.ID || i != without && m.Node == s.Node {
+		if m := &x.voters[i]; m.Store == s.ID || (i != without && m.Node == s.Node) {
 			return false
 		}
 	}
@@ -186,7 +187,7 @@ func (x *plan) widestTarget(without int, fits func(*store) bool) (*store, float3
 			continue
 		}
 		gain := x.gain(int32(i), without)
-		if best != nil && (gain < most-tiny || gain < most+tiny && x.stores[g.order[0]].Ranges >= best.Ranges) {
+		if best != nil && (gain < most-tiny || (gain < most+tiny && x.stores[g.order[0]].Ranges >= best.Ranges)) {
 			continue
 		}
 		if s := x.first(g, without, anyCount, fits); s != nil &&
@@ -213,7 +214,7 @@ func (x *plan) repair(answering int) (Action, bool) {
 		// The leaseholder's replica is replaced last, when the new replicas can take over the lease.
 		s := x.voters[i].state()
 		if (s == Dead || s == Decommissioning) &&
-			(s > which || s == which && x.voters[leaving].Store == x.r.Leaseholder) {
+			(s > which || (s == which && x.voters[leaving].Store == x.r.Leaseholder)) {
 			leaving, which = i, s
 		}
 	}
@@ -276,7 +277,7 @@ func (x *plan) bestHolder(fits func(*store) bool) *store {
 	for i := range x.voters {
 		s := x.voters[i].store
 		if s != nil && s.state == Healthy && !x.r.avoids(s) && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
-			(best == nil || x.prefers(s, best) || !x.prefers(best, s) && s.Leases < best.Leases) {
+			(best == nil || x.prefers(s, best) || (!x.prefers(best, s) && s.Leases < best.Leases)) {
 			best = s
 		}
 	}
@@ -314,7 +315,7 @@ func (x *plan) add(wanted int) (Action, bool) {
 // removeOne removes the least valuable voter. It removes more if that is needed to reach an odd number.
 func (x *plan) removeOne(wanted, answering int) Action {
 	a := Action{Kind: Change, Urgency: Repair, Reason: fmt.Sprintf("%d voters of %d", len(x.voters), wanted)}
-	for len(x.voters) > wanted || len(x.voters)%2 == 0 && len(x.voters) > 1 {
+	for len(x.voters) > wanted || (len(x.voters)%2 == 0 && len(x.voters) > 1) {
 		worst := -1
 		for i := range x.voters {
 			if x.voters[i].Store != x.r.Leaseholder && (worst < 0 || x.lessValuable(i, worst)) {
@@ -433,7 +434,7 @@ func (x *plan) bestSwap(leaving, most int, fits func(*store) bool) *store {
 	for i := range x.groups {
 		g := &x.groups[i]
 		if len(g.order) == 0 || x.stores[g.order[0]].Ranges > most ||
-			best != nil && x.stores[g.order[0]].Ranges >= best.Ranges || x.gain(int32(i), leaving) < near {
+			(best != nil && x.stores[g.order[0]].Ranges >= best.Ranges) || x.gain(int32(i), leaving) < near {
 			continue
 		}
 		if s := x.first(g, leaving, most, fits); s != nil && (best == nil || s.Ranges < best.Ranges) {

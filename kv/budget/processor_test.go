@@ -12,7 +12,7 @@ func TestPull(t *testing.T) {
 			next, stop := Pull(t.Context(), slices.All([]int{10, 11, 12}))
 			for i := range wanted {
 				_, value, ok := next()
-				if ok != (i < 3) || ok && value != 10+i {
+				if ok != (i < 3) || (ok && value != 10+i) {
 					t.Errorf("element %d is %d, %t", i, value, ok)
 				}
 			}

@@ -101,7 +101,7 @@ func (n *Node) Problem() string {
 }
 
 func (n *Node) newerThan(incarnation, heartbeat int64) bool {
-	return n.Incarnation > incarnation || n.Incarnation == incarnation && n.Heartbeat > heartbeat
+	return n.Incarnation > incarnation || (n.Incarnation == incarnation && n.Heartbeat > heartbeat)
 }
 
 // Seen is an entry of a digest. It identifies the newest record that the sender has of one node.
@@ -370,7 +370,7 @@ func (d *Directory) ClockPeers(unresponsive func(address string) bool) (addresse
 		switch {
 		case d.state.Membership(id) == Decommissioned:
 		case d.statusLocked(e, now).Live:
-			slow := e.node.Condition == kvpb.SlowProcessor && spared < 0 || unresponsive(e.node.RPCAddress)
+			slow := (e.node.Condition == kvpb.SlowProcessor && spared < 0) || unresponsive(e.node.RPCAddress)
 			if slow && !slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.Unreplicated }) {
 				spared = len(addresses)
 			}
@@ -388,7 +388,7 @@ func (d *Directory) ClockPeers(unresponsive func(address string) bool) (addresse
 	if missing == 0 && spared >= 0 && replicated && len(addresses) > 1 {
 		return slices.Delete(addresses, spared, spared+1), true
 	}
-	return addresses, missing == 0 || missing == 1 && replicated
+	return addresses, missing == 0 || (missing == 1 && replicated)
 }
 
 // Status returns the status of one node, or false if the node is unknown.

@@ -105,7 +105,8 @@ func (s *State) Encode() ([]byte, error) { return json.Marshal(s) }
 func (s *State) Next() *State {
 	next := *s
 	next.Generation++
-	if next.Members = maps.Clone(s.Members); next.Members == nil {
+	next.Members = maps.Clone(s.Members)
+	if next.Members == nil {
 		next.Members = map[kvpb.NodeID]Member{}
 	}
 	return &next

@@ -185,7 +185,7 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 	search := time.NewTimer(firstSearch)
 	var found time.Time // when a cycle with another victim was first found
 	defer search.Stop()
-	if push.Pusher.ID.IsZero() || len(push.Pusher.Key) == 0 && len(push.Wait.Companions) == 0 {
+	if push.Pusher.ID.IsZero() || (len(push.Pusher.Key) == 0 && len(push.Wait.Companions) == 0) {
 		search.Stop() // No transaction can be waiting for the pusher.
 	}
 	for searches := 1; ; {
@@ -223,7 +223,8 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 			found = time.Time{}
 		}
 		interval := searchInterval
-		if searches++; searches > fastSearches && result == noCycle {
+		searches++
+		if searches > fastSearches && result == noCycle {
 			interval = maxInterval
 		}
 		search.Reset(interval)
@@ -344,7 +345,7 @@ func chooseVictim(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (searchResult, []k
 	youngest := 0
 	for i := range cycle {
 		yields, chosenYields := kvpb.CanYield(cycle, i), kvpb.CanYield(cycle, youngest)
-		if yields && !chosenYields || yields == chosenYields && younger(&cycle[i], &cycle[youngest]) {
+		if (yields && !chosenYields) || (yields == chosenYields && younger(&cycle[i], &cycle[youngest])) {
 			youngest = i
 		}
 	}

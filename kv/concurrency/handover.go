@@ -81,7 +81,8 @@ func (m *Manager) TakeOver(held []byte) error {
 			h.changes = mayChange
 			for _, a := range from.acquisitions {
 				t := &h.taken[a.strength-1]
-				if t.first, t.last = a.first, a.last; t.first != 0 {
+				t.first, t.last = a.first, a.last
+				if t.first != 0 {
 					h.strength = max(h.strength, a.strength)
 				}
 			}

@@ -26,7 +26,7 @@ func (m *Manager) assertGrantLocked(g *Guard) {
 	for _, other := range m.granted {
 		for _, a := range compared(g) {
 			for _, b := range compared(other.guard) {
-				skipped := g.request.SkipsWriters && b.Modifies || other.skipsWriters && a.Modifies
+				skipped := (g.request.SkipsWriters && b.Modifies) || (other.skipsWriters && a.Modifies)
 				if !skipped && a.conflictsWith(&b) && overlaps(a.Span, b.Span) {
 					invariants.Violated("two requests hold conflicting latches on %x and %x", a.Span.Key, b.Span.Key)
 				}
@@ -55,7 +55,7 @@ func (l *lock) assertOrder() {
 		if i > 0 && w.guard.arrival <= l.queue[i-1].guard.arrival {
 			invariants.Violated("the queue of the lock on %x is not in order of arrival", l.key)
 		}
-		if !slices.Contains(w.guard.queued, l) || w.waiting && w.guard.blocked != l {
+		if !slices.Contains(w.guard.queued, l) || (w.waiting && w.guard.blocked != l) {
 			invariants.Violated("a request is in the queue of the lock on %x, but does not know it", l.key)
 		}
 	}

@@ -121,12 +121,14 @@ func (l *latches) insert(g *Guard, waits []*Guard) []*Guard {
 		h := &g.latches[i]
 		waits = l.conflicts(h, waits)
 	}
-	if g.run = leadingRun(g.latches); g.run != nil {
+	g.run = leadingRun(g.latches)
+	if g.run != nil {
 		l.runs = append(l.runs, g)
 	}
 	for i := len(g.run); i < len(g.latches); i++ {
 		h := &g.latches[i]
-		if h.listed = len(h.Span.EndKey) > 0 || len(l.list)+len(g.latches)-i <= fewLatches; h.listed {
+		h.listed = len(h.Span.EndKey) > 0 || len(l.list)+len(g.latches)-i <= fewLatches
+		if h.listed {
 			h.position, l.list = len(l.list), append(l.list, h)
 			continue
 		}

@@ -44,7 +44,8 @@ func TestLatchConflicts(t *testing.T) {
 		if slices.ContainsFunc(waits, func(other *Guard) bool { return !slices.Contains(held, other) }) {
 			t.Fatalf("request %d waits for a request that holds no latches", g.arrival)
 		}
-		if held = append(held, g); len(held) > 4 {
+		held = append(held, g)
+		if len(held) > 4 {
 			at := random.IntN(len(held))
 			set.remove(held[at])
 			held = slices.Delete(held, at, at+1)

@@ -146,7 +146,7 @@ func (t *lockTable) merge(older, newer *lockRun) *lockRun {
 	}
 	for i, j := 0, 0; i < len(older.locks) || j < len(newer.locks); {
 		from, at := older, &i
-		if i == len(older.locks) || j < len(newer.locks) && bytes.Compare(newer.key(j), older.key(i)) < 0 {
+		if i == len(older.locks) || (j < len(newer.locks) && bytes.Compare(newer.key(j), older.key(i)) < 0) {
 			from, at = newer, &j
 		}
 		if key := from.key(*at); from.locks[*at].isHeld() && !merged.add(key, from.locks[*at]) {

@@ -71,7 +71,7 @@ const mayChange = -1
 
 // isChanging reports whether the holder has written the key or intends to.
 func (h *holder) isChanging() bool {
-	return h.durable || h.changes != 0 && h.strength >= kvpb.LockNoKeyUpdate
+	return h.durable || (h.changes != 0 && h.strength >= kvpb.LockNoKeyUpdate)
 }
 
 // acquisitions holds the kvpb.Header.LockMark, plus one, of the first and the last locking read. Zero means none.
@@ -244,7 +244,7 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 	mine := l.holder(own)
 	for i := range l.holders {
 		h := &l.holders[i]
-		if strength == kvpb.LockNone && h.durable && h.concerns(g) || h.conflicts(g, strength) {
+		if (strength == kvpb.LockNone && h.durable && h.concerns(g)) || h.conflicts(g, strength) {
 			add(h.txn)
 		}
 	}
@@ -388,7 +388,7 @@ func (t *lockTable) scan(g *Guard) decision {
 					break
 				}
 				if ended := t.finished.get(b.txn.ID); ended != nil && b.held {
-					if !b.durable || g.request.ReadOnly && ended.Status == kvpb.Committed {
+					if !b.durable || (g.request.ReadOnly && ended.Status == kvpb.Committed) {
 						t.releaseEnded(l, &ended.TxnMeta, ended.Status) // Evaluation reads past any intent.
 						continue
 					}
@@ -396,7 +396,8 @@ func (t *lockTable) scan(g *Guard) decision {
 						break // The read interprets the intent without resolving it.
 					}
 					g.addFinished(ended, l.key)
-					if found++; found >= maxResolve {
+					found++
+					if found >= maxResolve {
 						return resolve
 					}
 					break
@@ -516,7 +517,7 @@ func (t *lockTable) notifyWaiter(l *lock, w *waiter) {
 		return
 	}
 	b, blocked := l.blocks(w.guard, w.strength)
-	if !blocked || w.guard.blockedIfAbsent && l.isOnlyLocked() {
+	if !blocked || (w.guard.blockedIfAbsent && l.isOnlyLocked()) {
 		w.waiting = false
 		w.guard.blocked = nil
 		delete(t.waiting, w.guard)

@@ -497,7 +497,8 @@ func (m *Manager) HeldBy(txn kvpb.TxnID, span kvpb.Span, limit int) (held []kvpb
 		if h == nil {
 			return true
 		}
-		if limit--; limit < 0 {
+		limit--
+		if limit < 0 {
 			next = l.key
 			return false
 		}

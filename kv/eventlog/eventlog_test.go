@@ -63,7 +63,7 @@ func TestEventsAreStoredOnceAndFloodsStayInTheirCategory(t *testing.T) {
 			t.Fatalf("%d events, %v", len(all), err)
 		}
 		for i, e := range all {
-			if i < rare && e.Message != strconv.Itoa(i) || len(e.Message) > maxMessageBytes+len("…") ||
+			if (i < rare && e.Message != strconv.Itoa(i)) || len(e.Message) > maxMessageBytes+len("…") ||
 				strings.ContainsRune(e.Message, utf8.RuneError) {
 				t.Fatalf("event %d is %v", i, e)
 			}

@@ -31,7 +31,7 @@ func (t Timestamp) Compare(u Timestamp) int {
 
 // Less reports whether t is before u.
 func (t Timestamp) Less(u Timestamp) bool {
-	return t.WallTime < u.WallTime || t.WallTime == u.WallTime && t.Logical < u.Logical
+	return t.WallTime < u.WallTime || (t.WallTime == u.WallTime && t.Logical < u.Logical)
 }
 
 // LessEq reports whether t is before or equal to u.

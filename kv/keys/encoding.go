@@ -217,7 +217,8 @@ func decodeBytes(buffer, b []byte, flip byte) (rest, v []byte, err error) {
 			v = append(v, c)
 			continue
 		}
-		if i++; i == len(b) {
+		i++
+		if i == len(b) {
 			break
 		}
 		switch b[i] ^ flip {

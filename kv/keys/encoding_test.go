@@ -108,7 +108,7 @@ func TestFloatEncodingKeepsOrder(t *testing.T) {
 				enc, dec = EncodeFloatDescending, DecodeFloatDescending
 			}
 			rest, got, err := dec(append(enc(nil, v), 'x'))
-			if err != nil || string(rest) != "x" || got != v && !(got != got && v != v) {
+			if err != nil || string(rest) != "x" || (got != v && !(got != got && v != v)) {
 				t.Errorf("%g came back as %g, rest %q, %v", v, got, rest, err)
 			}
 		}

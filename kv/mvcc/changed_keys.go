@@ -75,7 +75,7 @@ func (r *Reader) GetAll(wanted [][]byte, o *ReadOptions) (rows []kvpb.KeyValue, 
 			continue
 		}
 		size += len(value)
-		if err != nil || o.TargetBytes > 0 && int64(size) > o.TargetBytes {
+		if err != nil || (o.TargetBytes > 0 && int64(size) > o.TargetBytes) {
 			return nil, err
 		}
 		rows = append(rows, kvpb.KeyValue{Key: wanted[i], Value: value, Timestamp: at})

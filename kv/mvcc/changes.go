@@ -103,7 +103,7 @@ func (r *Reader) FindUnresolved(span kvpb.Span, o *ReadOptions, u *Unresolved) e
 func (r *Reader) eachIntent(span kvpb.Span, visit func(key []byte, i *Intent) (more bool)) error {
 	if r.narrowed {
 		for _, key := range r.lockedIn(span) {
-			if i, err := r.IntentAt(key); err != nil || i != nil && !visit(key, i) {
+			if i, err := r.IntentAt(key); err != nil || (i != nil && !visit(key, i)) {
 				return err
 			}
 		}

@@ -41,7 +41,8 @@ func (w *Writer) Allocate(
 	if err != nil {
 		return now, 0, 0, err
 	}
-	if now = known; now.At != c.at {
+	now = known
+	if now.At != c.at {
 		now = Counter{At: c.at, Last: stored}
 	}
 	if a.Count < 0 {

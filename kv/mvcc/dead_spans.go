@@ -76,7 +76,8 @@ func (d *DeadSpans) Written(written []kvpb.Span) {
 		}
 		for _, e := range d.overlappingLocked(w.Key, w.EndKey) {
 			d.spans.Delete(e)
-			if e.weight /= 2; len(w.Key) <= maxDeadKeyBytes {
+			e.weight /= 2
+			if len(w.Key) <= maxDeadKeyBytes {
 				d.putLocked(e, e.start, bytes.Clone(w.Key))
 				d.putLocked(e, bytes.Clone(w.EndKey), e.end)
 			}
@@ -156,7 +157,8 @@ func (d *DeadSpans) learn(run deadSpan, mark uint64, now hlc.Timestamp) {
 	confirmed.verified = true
 	for _, e := range d.overlappingLocked(run.start, run.end) {
 		d.putLocked(run, from, e.start)
-		if from = e.end; !e.verified && e.added <= mark {
+		from = e.end
+		if !e.verified && e.added <= mark {
 			d.spans.Delete(e)
 			d.putLocked(e, e.start, run.start)
 			d.putLocked(confirmed, keys.Later(e.start, run.start), keys.Earlier(e.end, run.end))

@@ -18,7 +18,7 @@ func (r *Reader) Follow(key []byte, since hlc.Timestamp, sequence int32) (_ kvpb
 	revision := kvpb.Revision{Key: key, Timestamp: since}
 	// The versions come newest first, so the last departure that visit finds is the row's own.
 	visit := func(at hlc.Timestamp, trail []byte, live bool) (more bool) {
-		if at.Less(since) || at == since && sequence == 0 {
+		if at.Less(since) || (at == since && sequence == 0) {
 			return false
 		}
 		for d := range kvpb.Departures(trail) {

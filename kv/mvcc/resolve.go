@@ -100,7 +100,7 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 func (w *Writer) ResolveRange(
 	span kvpb.Span, a *kvpb.ResolveArgs, limit int64, limitBytes int,
 ) (resolved int64, resume *kvpb.Span, err error) {
-	if !w.hasLocks || w.narrowed && len(w.lockedIn(span)) == 0 {
+	if !w.hasLocks || (w.narrowed && len(w.lockedIn(span)) == 0) {
 		return 0, nil, nil
 	}
 	if limit <= 0 || w.Batch.Len() >= limitBytes {

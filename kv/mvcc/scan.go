@@ -269,7 +269,8 @@ func (s *scan) runUnlocked() error {
 			s.keep(key, value, at)
 		} else if s.dead.cache != nil {
 			var skipped bool
-			if skipped, valid = s.passDead(key, at); skipped {
+			skipped, valid = s.passDead(key, at)
+			if skipped {
 				continue
 			}
 		}
@@ -311,7 +312,8 @@ func (s *scan) run() error {
 		if s.full() {
 			return nil
 		}
-		if s.isDead = false; history {
+		s.isDead = false
+		if history {
 			err = s.history(hasVersion, hasLock)
 		} else {
 			err = s.row(hasVersion, hasLock)
@@ -349,7 +351,8 @@ func (s *scan) nextKey(valid bool) (hasVersion, hasLock bool, err error) {
 	}
 	order := -1
 	if s.lockKey != nil {
-		if order = bytes.Compare(key, s.lockKey); s.reverse {
+		order = bytes.Compare(key, s.lockKey)
+		if s.reverse {
 			order = -order
 		}
 	}
@@ -364,7 +367,7 @@ func (s *scan) nextKey(valid bool) (hasVersion, hasLock bool, err error) {
 // bounded reports whether the scan has reached MaxKeys or TargetBytes.
 func (s *scan) bounded() bool {
 	o := s.o
-	return o.MaxKeys != 0 && s.seen >= o.MaxKeys || o.TargetBytes != 0 && s.result.Bytes >= o.TargetBytes
+	return (o.MaxKeys != 0 && s.seen >= o.MaxKeys) || (o.TargetBytes != 0 && s.result.Bytes >= o.TargetBytes)
 }
 
 // full reports whether the scan has reached a limit. If so, it sets Resume to continue at the current key.
@@ -383,7 +386,8 @@ func (s *scan) full() bool {
 // row evaluates the current key.
 func (s *scan) row(hasVersion, hasLock bool) error {
 	if s.dead.cache != nil && !hasLock && !s.reverse {
-		if s.diedAt, s.isDead = s.deadSince(); s.isDead {
+		s.diedAt, s.isDead = s.deadSince()
+		if s.isDead {
 			return nil
 		}
 	}
@@ -500,7 +504,8 @@ const (
 
 // takeRows returns an empty slice for a scan's first rows.
 func (r *Reader) takeRows() (room []kvpb.KeyValue) {
-	if room, r.rows = r.rows, nil; cap(room) >= firstRows {
+	room, r.rows = r.rows, nil
+	if cap(room) >= firstRows {
 		return room
 	}
 	r.rowsMade = min(max(2*r.rowsMade, firstRows), lastRows)

@@ -39,10 +39,12 @@ func (s *scan) begin() bool {
 	if d.cache == nil {
 		return first(v, s.reverse)
 	}
-	if d.open, d.from = true, s.span.Key; s.reverse {
+	d.open, d.from = true, s.span.Key
+	if s.reverse {
 		d.from = s.span.EndKey
 	}
-	if d.near, d.far = d.cache.next(s.span, s.reverse, s.o.Timestamp); d.near != nil && s.reached(d.near, d.from) {
+	d.near, d.far = d.cache.next(s.span, s.reverse, s.o.Timestamp)
+	if d.near != nil && s.reached(d.near, d.from) {
 		return s.skip()
 	}
 	d.looked = true
@@ -95,7 +97,7 @@ func (s *scan) passDead(key []byte, since hlc.Timestamp) (skipped, valid bool) {
 	d := &s.dead
 	s.result.Dead++
 	// Most runs of a table with scattered deletions are too short to be in the cache.
-	if (!d.looked || d.near != nil && s.behind(d.far, key)) && d.open && (d.bridges || d.count >= minDeadRun/4) {
+	if (!d.looked || (d.near != nil && s.behind(d.far, key))) && d.open && (d.bridges || d.count >= minDeadRun/4) {
 		rest := kvpb.Span{Key: key, EndKey: s.span.EndKey}
 		if s.reverse {
 			rest = kvpb.Span{Key: s.span.Key, EndKey: keys.Next(key)}

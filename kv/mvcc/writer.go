@@ -148,7 +148,8 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 		}
 	}
 	c.value = value
-	if _, c.here = w.again[string(key)]; c.here {
+	_, c.here = w.again[string(key)]
+	if c.here {
 		return c, nil
 	}
 	ownEpoch := c.own != nil && c.own.Txn.Epoch == w.Txn.Epoch
@@ -230,7 +231,7 @@ func (w *Writer) Increment(key []byte, delta int64, sequence int32) (int64, erro
 	if err != nil {
 		return 0, err
 	}
-	if delta > 0 && now > math.MaxInt64-delta || delta < 0 && now < math.MinInt64-delta {
+	if (delta > 0 && now > math.MaxInt64-delta) || (delta < 0 && now < math.MinInt64-delta) {
 		return 0, &kvpb.RequestError{Message: "counter overflow"}
 	}
 	now += delta

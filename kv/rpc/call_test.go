@@ -169,7 +169,7 @@ func TestCallsCheckTheCallerAndReturnErrors(t *testing.T) {
 			if caller < required {
 				want = "permission denied"
 			}
-			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 				t.Errorf("caller %d got %v, want %q", caller, err, want)
 			}
 			return err == nil

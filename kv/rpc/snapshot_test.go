@@ -53,8 +53,8 @@ func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 				func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true },
 				slog.New(slog.DiscardHandler))
 			err = transport.Snapshot(ctx, raftstore.SnapshotHeader{}, io.LimitReader(endless{}, 64<<20))
-			if wanted := handler(strings.NewReader("")) == nil; wanted && err != nil ||
-				!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {
+			if wanted := handler(strings.NewReader("")) == nil; (wanted && err != nil) ||
+				(!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error()))) {
 				t.Errorf("the sender got %v", err)
 			}
 			transport.Close()

@@ -30,7 +30,7 @@ const (
 // follow them. The search wraps around in the range's span, so that requests in any order need few resolutions. It
 // is limited, so that a small request does not wait for millions of intents.
 func (s *Server) widenResolution(met []kvpb.Span, txn *kvpb.Transaction) ([]kvpb.Span, error) {
-	finished := txn.Status == kvpb.Aborted || txn.Status == kvpb.Committed && !txn.Implicit
+	finished := txn.Status == kvpb.Aborted || (txn.Status == kvpb.Committed && !txn.Implicit)
 	if !finished || s.Clock.PhysicalNow() < txn.Heard().Add(widenAge).WallTime {
 		return met, nil
 	}

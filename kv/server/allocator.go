@@ -147,7 +147,8 @@ func (s *Server) endAction(d *doneAction, err error) {
 	p := &s.placement
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if d.at = s.Clock.PhysicalNow(); err != nil {
+	d.at = s.Clock.PhysicalNow()
+	if err != nil {
 		p.done = slices.DeleteFunc(p.done, func(other *doneAction) bool { return other == d })
 		p.view = nil
 	}
@@ -196,7 +197,7 @@ func (s *Server) stores() []allocator.Store {
 				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes + store.Scans,
 				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID),
 				Condition:       max(n.Condition, s.store.PeerStatus(store.ID).Condition),
-				Draining:        n.Draining || n.ID == s.Node && s.draining.Load(),
+				Draining:        n.Draining || (n.ID == s.Node && s.draining.Load()),
 				Decommissioning: n.Membership == cluster.Decommissioning,
 				Decommissioned:  n.Membership == cluster.Decommissioned,
 			})
@@ -308,7 +309,8 @@ func (s *Server) runLeases(ctx context.Context) {
 			s.followGateways(ctx)
 			s.spreadScannedLeases(ctx)
 		}
-		if pause -= queueInterval; pause <= 0 {
+		pause -= queueInterval
+		if pause <= 0 {
 			next, pause = s.rebalanceLeases(ctx, next)
 		}
 	}
@@ -332,7 +334,8 @@ func (s *Server) rebalanceLeases(ctx context.Context, from []byte) (next []byte,
 	gave := false
 	for left := s.store.Totals().Replicas; left > 0; {
 		some := s.store.ReplicasFrom(from, min(left, scanChunk))
-		if left -= len(some); len(some) == 0 {
+		left -= len(some)
+		if len(some) == 0 {
 			if from == nil {
 				break
 			}
@@ -344,7 +347,7 @@ func (s *Server) rebalanceLeases(ctx context.Context, from []byte) (next []byte,
 				gave = true
 				budget--
 			}
-			if ctx.Err() != nil || budget <= 0 && !leaves {
+			if ctx.Err() != nil || (budget <= 0 && !leaves) {
 				return from, leasePacing
 			}
 		}

@@ -38,13 +38,13 @@ const sweptKeys = 32
 
 // isWrite reports whether requests of the kind write MVCC keys.
 func isWrite(k kvpb.Kind) bool {
-	return k >= kvpb.Put && k <= kvpb.Increment || k == kvpb.AllocateSequence
+	return (k >= kvpb.Put && k <= kvpb.Increment) || k == kvpb.AllocateSequence
 }
 
 func isResolution(k kvpb.Kind) bool { return k == kvpb.ResolveIntent || k == kvpb.ResolveIntentRange }
 
 func isAdmin(k kvpb.Kind) bool {
-	return k >= kvpb.AdminSplit && k <= kvpb.AdminUnsplit || k == kvpb.Sample || k == kvpb.Purge
+	return (k >= kvpb.AdminSplit && k <= kvpb.AdminUnsplit) || k == kvpb.Sample || k == kvpb.Purge
 }
 
 func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
@@ -116,11 +116,11 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		if k == kvpb.AllocateSequence && (r.Allocate == nil || len(b.Requests) > 1 || b.Txn != nil) {
 			return malformed("a sequence allocation must be alone in a non-transactional batch")
 		}
-		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
-			k == kvpb.AllocateSequence && r.Allocate.Count <= 0
+		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || (k == kvpb.ConditionalPut && r.Value == nil) ||
+			(k == kvpb.AllocateSequence && r.Allocate.Count <= 0)
 		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
 		// fail.
-		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix
+		s.grows = s.grows || (!deletes && r.Key[0] >= keys.TablePrefix)
 		if len(r.Earlier) > 0 && b.Txn == nil {
 			return malformed("a write without a transaction has earlier values")
 		}
@@ -153,7 +153,7 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		}
 	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.QueryIntent, k == kvpb.RecoverTxn:
 		s.writes = k == kvpb.PushTxn || k == kvpb.RecoverTxn
-		if r.Push == nil || len(b.Requests) > 1 && k != kvpb.QueryIntent {
+		if r.Push == nil || (len(b.Requests) > 1 && k != kvpb.QueryIntent) {
 			return malformed("a push must be alone in its batch")
 		}
 		if k == kvpb.PushTxn {
@@ -299,7 +299,7 @@ func (x *execution) declare() {
 		x.declareRequest(q, r, spanOf(r))
 	}
 	if x.isCoarse() ||
-		len(q.Latches) >= manyLookups && !x.info.writes && !slices.ContainsFunc(q.Latches, isWriteLatch) {
+		(len(q.Latches) >= manyLookups && !x.info.writes && !slices.ContainsFunc(q.Latches, isWriteLatch)) {
 		clear(q.Latches)
 		q.Latches = append(q.Latches[:0], concurrency.Latch{
 			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,

@@ -33,7 +33,7 @@ func TestRangeWithoutQuorumFailsFast(t *testing.T) {
 		var unknown *kvpb.AmbiguousResultError
 		var unavailable *kvpb.UnavailableError
 		took, err := send(kvpb.Put)
-		if !errors.As(err, &unknown) && !errors.As(err, &unavailable) || took > 15*time.Second {
+		if (!errors.As(err, &unknown) && !errors.As(err, &unavailable)) || took > 15*time.Second {
 			t.Errorf("a write without a quorum: %v after %s", err, took)
 		}
 		begin := time.Now()

@@ -54,7 +54,7 @@ const (
 // add appends the versions of a batch that is about to be proposed.
 func (l *changeLog) add(x *execution) {
 	ingests := x.sstable != nil
-	if !l.active.Load() || len(x.writer.Versions) == 0 && !ingests {
+	if !l.active.Load() || (len(x.writer.Versions) == 0 && !ingests) {
 		return
 	}
 	size := 0
@@ -149,14 +149,15 @@ func (l *changeLog) read(
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	outdated := l.lease != lease || l.generation != generation
-	if l.id == 0 || outdated && !faultinject.Broken(faultinject.ChangeLogsEndWithLease) {
+	if l.id == 0 || (outdated && !faultinject.Broken(faultinject.ChangeLogsEndWithLease)) {
 		l.discardLocked()
 		l.id, l.lease, l.generation = rand.Uint64()|1, lease, generation
 		l.active.Store(true)
 	}
 	l.polled = now
 	l.trimLocked(now)
-	if end = l.endLocked(); from.Log != l.id || from.Position < l.first || from.Position > end.Position {
+	end = l.endLocked()
+	if from.Log != l.id || from.Position < l.first || from.Position > end.Position {
 		return nil, end, true
 	}
 	return slices.Clip(l.entries[from.Position-l.first:]), end, false

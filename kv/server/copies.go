@@ -79,7 +79,7 @@ func (w *lastWrites) renewLocked(x *execution) {
 
 // note records the versions of a batch that is about to be proposed. Its timestamps must be below the clock.
 func (w *lastWrites) note(x *execution) {
-	if !w.active.Load() || len(x.writer.Versions) == 0 && x.sstable == nil {
+	if !w.active.Load() || (len(x.writer.Versions) == 0 && x.sstable == nil) {
 		return
 	}
 	w.mu.Lock()

@@ -113,7 +113,7 @@ func endedIntentsDoNotBlock(commit bool) func(c *testCluster, n *testNode, ctx c
 		if left := n.locksAt("\x04n") + n.locksAt("\x04s"); left != 0 {
 			c.t.Errorf("%d intents are left", left)
 		}
-		if got := scan(kvpb.Scan); commit && got != want || !commit && got != 2 {
+		if got := scan(kvpb.Scan); (commit && got != want) || (!commit && got != 2) {
 			c.t.Errorf("in the end there are %d rows", got)
 		}
 	}

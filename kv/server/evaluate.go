@@ -188,7 +188,7 @@ func (x *execution) readOnly() (err error) {
 			return cmp.Or[error](x.lockAfterWriteTooOld(i, err), &requestError{i, err})
 		}
 	}
-	if err := cmp.Or(x.meetPassedLocks(), x.scansMeetStoredLocks(), x.meetStoredLocks()); err != nil {
+	if err := x.meetOtherLocks(); err != nil {
 		return err
 	}
 	if err := x.suspectSkipped(); err != nil {
@@ -215,7 +215,7 @@ func (x *execution) getInKeyOrder() bool {
 	for _, p := range new(keys.Sorter).Sort(len(requests), func(i int) []byte { return requests[i].Key }) {
 		failed := requests[p.Index].Kind != kvpb.Get || x.read(p.Index) != nil
 		gotBytes += int64(len(x.answers[p.Index].Value))
-		if failed || x.batch.GetBytes > 0 && gotBytes >= x.batch.GetBytes {
+		if failed || (x.batch.GetBytes > 0 && gotBytes >= x.batch.GetBytes) {
 			x.effects.reset()
 			clear(x.answers)
 			return false
@@ -312,7 +312,10 @@ func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 		if old.Deleted || !r.IfAbsent {
 			x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock})
 		}
-		if err := cmp.Or(x.meetPassedLocks(), x.meetStoredLocks()); err != nil {
+		if err := x.meetPassedLocks(); err != nil {
+			return err
+		}
+		if err := x.meetStoredLocks(); err != nil {
 			return err
 		}
 		x.takeLocks()
@@ -363,7 +366,7 @@ func (x *execution) read(i int) error {
 			return x.meetStoredChange(r.Key)
 		}
 		if err == nil && r.Lock != kvpb.LockNone && (a.Found || o.Skip == nil ||
-			o.SkipAbove.IsEmpty() && !o.Skip(r.Key)) {
+			(o.SkipAbove.IsEmpty() && !o.Skip(r.Key))) {
 			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock})
 		}
 	case kvpb.Scan, kvpb.ReverseScan:
@@ -401,9 +404,20 @@ func (x *execution) refresh(r *kvpb.Request) error {
 	}
 }
 
+// meetOtherLocks fails if the batch conflicts with a lock that it has not waited for in the lock table.
+func (x *execution) meetOtherLocks() error {
+	if err := x.meetPassedLocks(); err != nil {
+		return err
+	}
+	if err := x.scansMeetStoredLocks(); err != nil {
+		return err
+	}
+	return x.meetStoredLocks()
+}
+
 // exhausted reports whether the batch has reached its limit on keys or bytes.
 func (x *execution) exhausted() bool {
-	return x.batch.MaxKeys > 0 && x.keysLeft <= 0 || x.batch.TargetBytes > 0 && x.bytesLeft <= 0
+	return (x.batch.MaxKeys > 0 && x.keysLeft <= 0) || (x.batch.TargetBytes > 0 && x.bytesLeft <= 0)
 }
 
 func (x *execution) bound(o *mvcc.ReadOptions) {
@@ -725,7 +739,7 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 			err = x.evaluateOnce()
 		}
 		if err == nil {
-			err = cmp.Or(x.meetPassedLocks(), x.scansMeetStoredLocks(), x.meetStoredLocks())
+			err = x.meetOtherLocks()
 		}
 		if err == nil {
 			for _, s := range x.writer.Settled {
@@ -1000,7 +1014,8 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	span := spanOf(r)
 	if a.Resume != nil {
-		if span.EndKey = a.Resume.Key; bytes.Equal(span.Key, span.EndKey) {
+		span.EndKey = a.Resume.Key
+		if bytes.Equal(span.Key, span.EndKey) {
 			return nil // Earlier requests have used up the limits.
 		}
 	}

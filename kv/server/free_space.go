@@ -115,13 +115,16 @@ func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (
 				return 0, err
 			}
 		}
-		if raft.AppliedIndex() < index || !collected && hasGarbage(raft) {
+		if raft.AppliedIndex() < index || (!collected && hasGarbage(raft)) {
 			missed++
 		}
 	}
 	return missed, s.Engines.ReclaimAtOnce(ctx, func() error {
-		return cmp.Or(s.reclaim(ctx, math.MinInt64), s.Engines.CompactLog(ctx),
-			s.Engines.CompactSpan(ctx, []byte{keys.LocalPrefix}, keys.Min))
+		// Each step frees space of its own, so that it is worth trying after another has failed.
+		dataErr := s.reclaim(ctx, math.MinInt64)
+		logErr := s.Engines.CompactLog(ctx)
+		localErr := s.Engines.CompactSpan(ctx, []byte{keys.LocalPrefix}, keys.Min)
+		return cmp.Or(dataErr, logErr, localErr)
 	})
 }
 
@@ -141,9 +144,10 @@ func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
 	}
 	slices.SortFunc(candidates, func(a, b oversizedPart) int { return cmp.Compare(b.excess, a.excess) })
 	for _, c := range candidates {
-		failure = cmp.Or(failure, s.eachChunk(ctx, c.Bounds, 0, func(span kvpb.Span) ([]byte, error) {
+		err := s.eachChunk(ctx, c.Bounds, 0, func(span kvpb.Span) ([]byte, error) {
 			return nil, s.Engines.CompactSpan(ctx, span.Key, span.EndKey)
-		}))
+		})
+		failure = cmp.Or(failure, err) // A later part may fit even if this one did not.
 	}
 	return failure
 }
@@ -210,8 +214,9 @@ func (s *Server) reclaimAfterShrinking(ctx context.Context) {
 		}
 		if peak-size >= enough && size >= previous {
 			peak = size
-			err := cmp.Or(s.reclaim(ctx, excessBytes), s.Engines.FlushLog())
-			if err != nil && ctx.Err() == nil {
+			reclaimErr := s.reclaim(ctx, excessBytes)
+			flushErr := s.Engines.FlushLog() // This frees space even if a compaction has failed.
+			if err := cmp.Or(reclaimErr, flushErr); err != nil && ctx.Err() == nil {
 				s.Logger.Warn("failed to free the space of deleted data; try cairn.free_space()", "error", err)
 			}
 		}

@@ -73,7 +73,8 @@ func (m *gatewayMeter) advance() {
 	defer m.mu.Unlock()
 	switch leader := m.leaderLocked(); {
 	case m.total < minGatewayRequests:
-		if m.intervals, m.idle = 0, m.idle+1; m.idle >= idleIntervals {
+		m.intervals, m.idle = 0, m.idle+1
+		if m.idle >= idleIntervals {
 			m.previous = 0
 		}
 	case leader == m.previous:
@@ -97,7 +98,7 @@ func (m *gatewayMeter) steady() kvpb.NodeID {
 // main is like steady, but needs less evidence for the node self. A lease that has just arrived then stays.
 func (m *gatewayMeter) main(self kvpb.NodeID) kvpb.NodeID {
 	m.mu.Lock()
-	isSelf := m.previous == self || m.total >= minGatewayRequests/2 && m.leaderLocked() == self
+	isSelf := m.previous == self || (m.total >= minGatewayRequests/2 && m.leaderLocked() == self)
 	m.mu.Unlock()
 	if isSelf {
 		return self

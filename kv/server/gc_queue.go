@@ -88,7 +88,8 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	}
 	if r.gc.remaining.Load() > 0 {
 		// Some garbage is still too recent.
-		if again = s.gcPause(r); unused {
+		again = s.gcPause(r)
+		if unused {
 			again = s.ttl(r)
 		}
 	}

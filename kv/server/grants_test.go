@@ -58,7 +58,7 @@ func TestCommitNeedsUninterruptedLocks(t *testing.T) {
 					if writes {
 						must[[]kvpb.Response](t)(x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{put(anchor, "1")}}))
 					}
-					if err := x.Commit(ctx); crash && !txn.IsLockLost(err) || !crash && err != nil {
+					if err := x.Commit(ctx); (crash && !txn.IsLockLost(err)) || (!crash && err != nil) {
 						t.Errorf("the commit returns %v", err)
 					}
 				})

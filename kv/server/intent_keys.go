@@ -203,7 +203,7 @@ func (k *intentKeys) narrow(
 	if (!k.complete || k.bulk != nil) && k.lease == x.lease.Sequence && intents() == 0 {
 		k.complete, k.bulk = true, nil
 	}
-	if !k.complete || k.keys.Len() == 0 && k.bulk == nil {
+	if !k.complete || (k.keys.Len() == 0 && k.bulk == nil) {
 		return locked, k.complete
 	}
 	most := maxNarrowed + len(x.batch.Requests)

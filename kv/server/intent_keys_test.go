@@ -83,7 +83,7 @@ func TestIntentKeysNeverForgetOne(t *testing.T) {
 			t.Fatalf("%q are known, %v are there", got, want)
 		}
 		for i := range got {
-			if !want[string(got[i])] || i > 0 && string(got[i-1]) >= string(got[i]) {
+			if !want[string(got[i])] || (i > 0 && string(got[i-1]) >= string(got[i])) {
 				t.Fatalf("%q are known, %v are there", got, want)
 			}
 		}

@@ -62,7 +62,7 @@ func (x *execution) checkedRequests() []kvpb.Request {
 // below the clock, at which the next lease would start.
 func (x *execution) assertServed() {
 	for _, r := range x.checkedRequests() {
-		if (isRead(r.Kind) && !r.Immutable || isWrite(r.Kind)) && !x.guard.Latches(spanOf(&r), isWrite(r.Kind)) {
+		if ((isRead(r.Kind) && !r.Immutable) || isWrite(r.Kind)) && !x.guard.Latches(spanOf(&r), isWrite(r.Kind)) {
 			invariants.Violated("a request of kind %d was evaluated without a latch on %x", r.Kind, r.Key)
 		}
 	}
@@ -78,7 +78,7 @@ func (x *execution) assertRead() {
 		return // A SKIP LOCKED read passes over the keys that are being written, at whatever timestamp.
 	}
 	for i, r := range x.checkedRequests() {
-		read := isRead(r.Kind) && !r.Immutable || r.Kind == kvpb.Refresh || r.Kind == kvpb.RefreshRange
+		read := (isRead(r.Kind) && !r.Immutable) || r.Kind == kvpb.Refresh || r.Kind == kvpb.RefreshRange
 		if read && x.answers[i].Resume == nil && !readsNotifications(spanOf(&r)) {
 			span := kvpb.Span{Key: bytes.Clone(r.Key), EndKey: bytes.Clone(r.EndKey)}
 			x.server.recentReads.add(servedRead{span, x.readAt, x.id})
@@ -130,7 +130,7 @@ func (x *execution) assertApplied() {
 // assertNotResurrected checks that the new state t of a transaction does not undo an outcome that the store knows.
 func (x *execution) assertNotResurrected(t *kvpb.Transaction) {
 	how, _ := x.server.ended.outcome(t.ID)
-	if how == endedAborted && t.Status != kvpb.Aborted || how == endedCommitted && t.Status == kvpb.Pending {
+	if (how == endedAborted && t.Status != kvpb.Aborted) || (how == endedCommitted && t.Status == kvpb.Pending) {
 		invariants.Violated("transaction %s has ended, but is resurrected with status %v", t.ID.Short(), t.Status)
 	}
 }

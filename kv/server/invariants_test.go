@@ -38,7 +38,8 @@ func TestBrokenRulesViolateInvariants(t *testing.T) {
 		t.Run(c.rule.String(), func(t *testing.T) {
 			out := runWithBrokenRule(c.rule, c.tests)
 			_, violation, _ := strings.Cut(out, "panic: invariant violated: ")
-			if violation, _, _ = strings.Cut(violation, "\n"); !strings.Contains(violation, c.message) {
+			violation, _, _ = strings.Cut(violation, "\n")
+			if !strings.Contains(violation, c.message) {
 				t.Errorf("no assertion says %q:\n%.2000s", c.message, out)
 			}
 		})

@@ -125,7 +125,7 @@ func (c *commit) sequence(ctx context.Context, s *Server) bool {
 		h.execution = newExecution(s, r, &h.requests)
 		h.responses = slices.Grow(h.responses, len(h.indexes))[:len(h.indexes)]
 		h.commit, h.answers = c, h.responses
-		if h.begin() != nil || h.info.grows && h.server.Engines.Full() {
+		if h.begin() != nil || (h.info.grows && h.server.Engines.Full()) {
 			return false
 		}
 	}
@@ -164,7 +164,7 @@ func (c *commit) propose() (proposed bool, err error) {
 		if err := h.evaluateWrites(&h.part.Command); err != nil {
 			return false, err
 		}
-		if h.writeAt != anchor.writeAt || h.record != nil && h.record.Status != kvpb.Pending {
+		if h.writeAt != anchor.writeAt || (h.record != nil && h.record.Status != kvpb.Pending) {
 			return false, nil
 		}
 		if err := h.underLease(&h.part.Command); err != nil {
@@ -183,7 +183,8 @@ func (c *commit) propose() (proposed bool, err error) {
 		h.replica.changes.add(h.execution)
 		h.replica.lastWrites.note(h.execution)
 	}
-	if proposed = anchor.server.store.ProposeAtomically(c.parts); !proposed {
+	proposed = anchor.server.store.ProposeAtomically(c.parts)
+	if !proposed {
 		for _, h := range c.subBatches {
 			h.replica.changes.discard()
 		}

@@ -383,7 +383,8 @@ func (s *Server) adminSettleMerge(
 			return merged, err
 		}
 		err = r.commit(ctx, nil, func(_ *pebble.Batch, c *raftstore.Command) error {
-			if d = r.raft.Descriptor(); d.Range == args.Left && d.Generation == args.Generation {
+			d = r.raft.Descriptor()
+			if d.Range == args.Left && d.Generation == args.Generation {
 				c.Amend = amended(d)
 			}
 			return nil
@@ -507,7 +508,8 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 		if s.MergeAfter < 0 || !s.policyOf(r.raft.Descriptor()).continues {
 			return nil
 		}
-		if again = s.queues.mergeDelay(id, s.Clock.PhysicalNow(), s.MergeAfter); again > 0 {
+		again = s.queues.mergeDelay(id, s.Clock.PhysicalNow(), s.MergeAfter)
+		if again > 0 {
 			return nil
 		}
 		mine := r.statistics()

@@ -135,7 +135,8 @@ func TestMergeWhileClientsWrite(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if rows = len(response.Responses[0].Rows); int64(rows) != writes.Load() {
+		rows = len(response.Responses[0].Rows)
+		if int64(rows) != writes.Load() {
 			t.Errorf("%d rows of %d writes", rows, writes.Load())
 		}
 		stop()

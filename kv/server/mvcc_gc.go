@@ -85,7 +85,7 @@ func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 		return false
 	case r.gc.index.Load() != 0 && r.gc.index.Load() == r.raft.AppliedIndex() && r.gc.remaining.Load() == 0:
 		return false // The range has not changed since the last pass.
-	case dead < smallGarbage && versions < fewVersions || dead < stats.LiveBytes/garbageShare:
+	case (dead < smallGarbage && versions < fewVersions) || dead < stats.LiveBytes/garbageShare:
 		return now.WallTime >= max(r.gc.next.Load(), s.queues.started)+int64(s.ttl(r))
 	default:
 		return true

@@ -295,7 +295,7 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 		x.storedLeft--
 		last = l.Key
 		released := args.Status != kvpb.Pending ||
-			l.Strength > args.Kept && args.Released.Start <= l.First && l.Last <= args.Released.End
+			(l.Strength > args.Kept && args.Released.Start <= l.First && l.Last <= args.Released.End)
 		if l.Txn.ID == args.Txn.ID && released {
 			failed = x.writer.Batch.Delete(persistedLockKey(l), nil)
 		}

@@ -95,7 +95,8 @@ func (x *execution) poll(r *kvpb.Request, a *kvpb.Response) error {
 	d := x.replica.raft.Descriptor()
 	entries, end, gap := x.replica.changes.read(r.Poll.Cursor, x.lease.Sequence, d.Generation)
 	c := &kvpb.Changes{Cursor: end, Gap: gap, End: d.Bounds().SpanEnd(r.Key)}
-	if a.Changes = c; gap {
+	a.Changes = c
+	if gap {
 		return nil
 	}
 	if r.Poll.Lag > 0 {

@@ -155,7 +155,7 @@ func (r *replica) redirect(l *raftstore.LeaseStatus, now hlc.Timestamp) error {
 	if _, member := d.ReplicaOn(self.Store); !member || r.raft.IsRemoved() {
 		return &kvpb.RangeNotFoundError{Range: d.Range, Store: r.server.Store}
 	}
-	if r.transferring.Load() || len(d.Replicas) > 1 && r.server.Condition() == kvpb.DiskStalled {
+	if r.transferring.Load() || (len(d.Replicas) > 1 && r.server.Condition() == kvpb.DiskStalled) {
 		return &kvpb.NotLeaseholderError{Descriptor: *d}
 	}
 	if !holds && l.State != raftstore.LeaseExpired && r.raft.Lease(now).State != raftstore.LeaseExpired {

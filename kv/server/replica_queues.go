@@ -361,7 +361,7 @@ func (s *Server) processReplicate(ctx context.Context, r *replica) error {
 	for first := true; ctx.Err() == nil; first = false {
 		// The range was sampled for its first action when it was queued.
 		change := s.planReplicas(r.raft)
-		if change.None() || change.Deferred && !first {
+		if change.None() || (change.Deferred && !first) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

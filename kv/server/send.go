@@ -352,7 +352,8 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			if err := x.server.recoverStaging(ctx, staging.record); err != nil {
 				return nil, err
 			}
-			if recoveries++; recoveries > maxRecoveries {
+			recoveries++
+			if recoveries > maxRecoveries {
 				return nil, &kvpb.UnavailableError{Cause: "the transaction's commit could not be recovered"}
 			}
 			x.began = x.server.Clock.Now()

@@ -47,7 +47,8 @@ func (x *execution) allocateSequence(r *kvpb.Request, a *kvpb.Response) error {
 	if err != nil {
 		return err
 	}
-	if a.Int, a.NumKeys = now.Last, taken; r.Allocate.Count == 0 {
+	a.Int, a.NumKeys = now.Last, taken
+	if r.Allocate.Count == 0 {
 		a.NumKeys = ahead
 		return nil
 	}

@@ -182,7 +182,7 @@ func (c *timestampCache) floor(key []byte, id kvpb.TxnID) hlc.Timestamp {
 }
 
 func (r read) floor(id kvpb.TxnID) hlc.Timestamp {
-	if r.at.IsEmpty() || r.by != 0 && r.by == reader(shortID(id)) {
+	if r.at.IsEmpty() || (r.by != 0 && r.by == reader(shortID(id))) {
 		return r.at
 	}
 	return r.at.Next()

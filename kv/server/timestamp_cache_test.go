@@ -28,7 +28,8 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 		for i := range 300 {
 			span := kvpb.Span{Key: key()}
 			if random.IntN(2) == 0 {
-				if span.EndKey = key(); string(span.EndKey) <= string(span.Key) {
+				span.EndKey = key()
+				if string(span.EndKey) <= string(span.Key) {
 					continue
 				}
 			}
@@ -49,7 +50,7 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 				}
 			}
 			got, want := cache.floor(k, id), latest.floor(id)
-			if got.Less(want) || got != want && cache.lowWater.at.IsEmpty() {
+			if got.Less(want) || (got != want && cache.lowWater.at.IsEmpty()) {
 				t.Fatalf("%s: floor %s, not %s", k, got, want)
 			}
 			if floor := cache.spanFloor(kvpb.Span{Key: k, EndKey: append(k, 0)}); floor.Less(latest.at) {

@@ -297,7 +297,7 @@ func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
 	}
 	now := x.began.WallTime
 	if restarted, silent := x.server.coordinator(&t.TxnMeta); restarted ||
-		silent && t.LastHeartbeat.Max(t.MinTimestamp).WallTime+int64(silentExpiry) < now {
+		(silent && t.LastHeartbeat.Max(t.MinTimestamp).WallTime+int64(silentExpiry) < now) {
 		return true
 	}
 	if recorded {
@@ -427,7 +427,7 @@ func (x *execution) queryTxn(r *kvpb.Request, a *kvpb.Response) error {
 func (x *execution) updateAbortSpan(args *kvpb.ResolveArgs, removed bool) error {
 	id := args.Txn.ID
 	known := x.replica.knowsAborted(id)
-	if args.Poison == known || args.Poison && !removed {
+	if args.Poison == known || (args.Poison && !removed) {
 		return nil
 	}
 	key := engine.AppendKey(nil, keys.AbortSpanKey(x.replica.raft.Descriptor().Start, id))

@@ -102,7 +102,8 @@ func (x *execution) queryIntent(r *kvpb.Request, a *kvpb.Response) error {
 		return err
 	}
 	want := &r.Push.Pushee
-	if a.Found = intent != nil && intent.Has(want); !a.Found {
+	a.Found = intent != nil && intent.Has(want)
+	if !a.Found {
 		if a.Found, err = x.reader.HasReceipt(r.Key, want.ID); err != nil {
 			return err
 		}

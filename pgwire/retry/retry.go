@@ -132,9 +132,9 @@ var errLost = errors.New("the connection was lost before COMMIT: nothing was com
 // isConnectionFailure reports whether err means that a connection could not be made or was lost.
 func isConnectionFailure(err error) bool {
 	if state := sqlState(err); state != "" {
-		return strings.HasPrefix(state, connectionExceptions) && state != protocolViolation ||
-			strings.HasPrefix(state, operatorInterventions) && state != databaseDropped ||
-			state == tooManyConnections && failedToConnect(err)
+		return (strings.HasPrefix(state, connectionExceptions) && state != protocolViolation) ||
+			(strings.HasPrefix(state, operatorInterventions) && state != databaseDropped) ||
+			(state == tooManyConnections && failedToConnect(err))
 	}
 	_, isNetwork := errors.AsType[*net.OpError](err)
 	_, isLookup := errors.AsType[*net.DNSError](err)
@@ -185,7 +185,7 @@ func Statement(ctx context.Context, o Options, fn func() error) error {
 	return o.repeat(ctx, func() error {
 		err := fn()
 		if sqlState(err) == completionUnknown ||
-			(isConnectionFailure(err) || errors.Is(err, context.Canceled)) && !failedToConnect(err) {
+			((isConnectionFailure(err) || errors.Is(err, context.Canceled)) && !failedToConnect(err)) {
 			return &UnknownOutcomeError{err}
 		}
 		return err
@@ -197,7 +197,7 @@ func (o *Options) allowsRetry(err error) bool {
 	if errors.Is(err, ErrUnknownOutcome) {
 		return o.Idempotent
 	}
-	return IsRetryable(err) || o.Reconnect && isConnectionFailure(err)
+	return IsRetryable(err) || (o.Reconnect && isConnectionFailure(err))
 }
 
 // repeat calls attempt until it succeeds or fails with an error that is not retryable.

@@ -80,7 +80,8 @@ func TestOutcomes(t *testing.T) {
 			o := Options{Idempotent: test.idempotent, Reconnect: test.reconnect}
 			err := run(t.Context(), o, func(context.Context) (*fake, error) {
 				tx.onCommit = nil
-				if attempts++; attempts == 1 {
+				attempts++
+				if attempts == 1 {
 					tx.onCommit = test.commit
 				}
 				return tx, nil
@@ -97,7 +98,7 @@ func TestOutcomes(t *testing.T) {
 			if errors.Is(err, ErrUnknownOutcome) != test.unknown || errors.As(err, &unknown) != test.unknown {
 				t.Errorf("unknown outcome: %v", err)
 			}
-			if test.err != nil && !errors.Is(err, test.err) || test.attempts == 2 && err != nil {
+			if (test.err != nil && !errors.Is(err, test.err)) || (test.attempts == 2 && err != nil) {
 				t.Errorf("%v", err)
 			}
 		})
@@ -157,7 +158,8 @@ func TestContextBoundsAttempts(t *testing.T) {
 		began, retries := time.Now(), 0
 		longest := time.Duration(0)
 		err := run(ctx, Options{OnRetry: func(a Attempt) {
-			if retries++; a.Number != retries {
+			retries++
+			if a.Number != retries {
 				t.Errorf("attempt %d is number %d", retries, a.Number)
 			}
 			longest = max(longest, a.Pause)

@@ -91,7 +91,8 @@ func (s *Sender) message(to kvpb.StoreID, p *stream) Message {
 	m := Message{From: s.self, To: to, Stream: p.id, After: p.known, Version: p.known}
 	whole := true
 	p.changes.Ascend(p.known+1, func(version uint64, c Change) bool {
-		if whole = len(m.Changes) < maxChanges; whole {
+		whole = len(m.Changes) < maxChanges
+		if whole {
 			m.Changes, m.Version = append(m.Changes, c), version
 		}
 		return whole

@@ -42,7 +42,8 @@ func (f *file) Write(p []byte) (written int, _ error) {
 		f.buffer = slices.Grow(f.buffer[:0], len(part))[:len(part)]
 		f.appending.XORKeyStream(f.buffer, part)
 		n, err := f.File.Write(f.buffer)
-		if written += n; err != nil {
+		written += n
+		if err != nil {
 			f.appending = nil // The keystream is now ahead of the file.
 			return written, err
 		}
@@ -63,7 +64,8 @@ func (f *file) ReadAt(p []byte, offset int64) (int, error) {
 
 func (f *file) Read(p []byte) (int, error) {
 	n, err := f.ReadAt(p, f.read)
-	if f.read += int64(n); n > 0 && errors.Is(err, io.EOF) {
+	f.read += int64(n)
+	if n > 0 && errors.Is(err, io.EOF) {
 		return n, nil
 	}
 	return n, err

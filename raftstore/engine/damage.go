@@ -92,7 +92,8 @@ func (e *Engines) ReadFailed(path string, cause error) error {
 	c := &e.corruption
 	c.Lock()
 	defer c.Unlock()
-	if c.found = e.recordDamage(damagedFile, damage.Cause); c.tell != nil {
+	c.found = e.recordDamage(damagedFile, damage.Cause)
+	if c.tell != nil {
 		c.tell(c.found)
 	}
 	return c.found

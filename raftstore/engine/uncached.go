@@ -132,7 +132,8 @@ func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 	if at < 0 {
 		at = len(fs.windows) - 1
 		w := &fs.windows[at]
-		if w.file = ""; w.content == nil {
+		w.file = ""
+		if w.content == nil {
 			w.content = newWindow()
 		}
 		n, err := f.File.ReadAt(w.content[:windowBytes], offset)

@@ -425,7 +425,8 @@ func (f *watermarkedFile) Sync() error     { return f.synced(f.File.Sync()) }
 func (f *watermarkedFile) SyncData() error { return f.synced(f.File.SyncData()) }
 
 func (f *watermarkedFile) synced(err error) error {
-	if f.failed = f.failed || err != nil; f.failed {
+	f.failed = f.failed || err != nil
+	if f.failed {
 		return err
 	}
 	return f.fs.raise(f.written)

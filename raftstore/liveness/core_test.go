@@ -150,7 +150,8 @@ func TestDeafStoreIsLetGo(t *testing.T) {
 	}
 	lost := Interval
 	for now := 2 * Interval; given(); now += Interval {
-		if lost = now; now > 20*Interval {
+		lost = now
+		if now > 20*Interval {
 			t.Fatal("a store that receives nothing is still supported")
 		}
 		exchange(now, false)

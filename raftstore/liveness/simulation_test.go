@@ -68,7 +68,7 @@ type wireMessage struct {
 type logEnd struct{ term, index uint64 }
 
 func (e logEnd) isBehind(o logEnd) bool {
-	return e.term < o.term || e.term == o.term && e.index < o.index
+	return e.term < o.term || (e.term == o.term && e.index < o.index)
 }
 
 type wireKind int
@@ -249,8 +249,8 @@ func (n *simulatedStore) append() {
 func (n *simulatedStore) refuses(candidate kvpb.StoreID, transfer bool) bool {
 	now := n.clock.Now()
 	return now.Less(n.core.RestartWaitEnd()) ||
-		!transfer &&
-			(n.fortification.Holds(n.view) && n.fortification.Store != candidate || now.Less(n.leadership.Relied()))
+		(!transfer &&
+			((n.fortification.Holds(n.view) && n.fortification.Store != candidate) || now.Less(n.leadership.Relied())))
 }
 
 func (n *simulatedStore) receive(m wireMessage) {
@@ -272,7 +272,7 @@ func (n *simulatedStore) receive(m wireMessage) {
 		if m.term > n.term {
 			n.follow(m.term, 0)
 		}
-		if !m.log.isBehind(n.log) && (n.votedTerm < m.term || n.votedTerm == m.term && n.votedFor == m.from) {
+		if !m.log.isBehind(n.log) && (n.votedTerm < m.term || (n.votedTerm == m.term && n.votedFor == m.from)) {
 			n.votedTerm, n.votedFor = m.term, m.from
 			n.s.post(n, wireMessage{kind: wireVoted, to: m.from, term: m.term})
 		}

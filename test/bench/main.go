@@ -328,7 +328,7 @@ func (m *measurement) selected(f family, nodes int) []todo {
 		return nil
 	}
 	for _, j := range f.workloads {
-		if !m.workloads.MatchString(f.name+"/"+j.name) || f.long && m.workloads.String() == "" {
+		if !m.workloads.MatchString(f.name+"/"+j.name) || (f.long && m.workloads.String() == "") {
 			continue
 		}
 		clients := j.clients
@@ -353,14 +353,15 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 		broken[1] = broken[0]
 	}
 	for i, start := range []func(*owner, int, ...string) *server{startCairn, startPostgres, f.more} {
-		if broken[i] != nil || start == nil || f.alone && i > 0 {
+		if broken[i] != nil || start == nil || (f.alone && i > 0) {
 			continue
 		}
 		var flags []string
 		if i < len(f.flags) {
 			flags = f.flags[i]
 		}
-		if broken[i] = o.attempt(func() { servers[i] = start(o, nodes, flags...) }); broken[i] != nil {
+		broken[i] = o.attempt(func() { servers[i] = start(o, nodes, flags...) })
+		if broken[i] != nil {
 			fmt.Fprintf(m.log, "%s: %v\n", f.name, broken[i])
 			continue
 		}
@@ -368,7 +369,8 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 		loading, cancel := context.WithTimeoutCause(ctx, jobTimeout, errors.New("the load timed out"))
 		broken[i] = f.load(loading, servers[i])
 		cancel()
-		if servers[i].used = time.Now(); broken[i] == nil {
+		servers[i].used = time.Now()
+		if broken[i] == nil {
 			fmt.Fprintf(m.log, "%s: %s loaded in %.1f s\n", f.name, servers[i].name, time.Since(began).Seconds())
 			servers[i].settle(ctx)
 		}
@@ -382,11 +384,12 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 		}
 		for range repetitions {
 			for i, s := range servers {
-				if last := len(samples[i]) - 1; s == nil || errs[i] != nil || last >= 0 && samples[i][last].givenUp {
+				if last := len(samples[i]) - 1; s == nil || errs[i] != nil || (last >= 0 && samples[i][last].givenUp) {
 					continue
 				}
 				one, err := measureOnce(ctx, s, t, cmp.Or(t.job.duration, m.duration))
-				if errs[i] = err; err == nil {
+				errs[i] = err
+				if err == nil {
 					samples[i] = append(samples[i], one)
 				}
 			}

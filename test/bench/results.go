@@ -109,7 +109,8 @@ func (r *Results) begin(run Run, resume bool) int {
 	if n := len(r.Runs); n > 0 {
 		last := r.Runs[n-1]
 		run.Number = last.Number
-		if last.Date, last.Sync, last.Load = run.Date, run.Sync, run.Load; resume && last == run {
+		last.Date, last.Sync, last.Load = run.Date, run.Sync, run.Load
+		if resume && last == run {
 			return run.Number
 		}
 	}

@@ -244,7 +244,8 @@ func startUpdates(b *testing.B, nodes []*Node, think time.Duration) *updates {
 				begin := time.Now()
 				_, err := conn.Exec(context.Background(), "UPDATE hot SET n = n + 1 WHERE id = $1", n%2000+1)
 				u.mu.Lock()
-				if u.took = append(u.took, update{begin, time.Since(begin)}); err != nil {
+				u.took = append(u.took, update{begin, time.Since(begin)})
+				if err != nil {
 					u.failed++
 				}
 				u.mu.Unlock()

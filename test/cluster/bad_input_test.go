@@ -59,7 +59,7 @@ func TestBadStatements(t *testing.T) {
 				}
 				return
 			}
-			if c.code != "" && got.Code != c.code || !strings.HasPrefix(got.Message, c.message) {
+			if (c.code != "" && got.Code != c.code) || !strings.HasPrefix(got.Message, c.message) {
 				t.Errorf("%s: %s", got.Code, got.Message)
 			}
 			var one int

@@ -160,7 +160,8 @@ func (r *run) note(c *client, err error) {
 	state := check.SQLState(err)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.errors[state]++; !slices.Contains(expected, state) && len(r.wrong) < 20 {
+	r.errors[state]++
+	if !slices.Contains(expected, state) && len(r.wrong) < 20 {
 		r.wrong = append(r.wrong, fmt.Sprintf("client %d, node %d, at %s: %v", c.id, c.node, r.now(), err))
 	}
 }

@@ -182,7 +182,8 @@ func (s *randomSession) report(kind, format string, args ...any) {
 	if w.ctx.Err() != nil {
 		return // the run is being stopped, which fails statements
 	}
-	if w.findings[kind]++; w.findings[kind] == 1 {
+	w.findings[kind]++
+	if w.findings[kind] == 1 {
 		w.t.Errorf("%s: %s: %s\nits last statements:\n\t%s", s.name, kind, fmt.Sprintf(format, args...),
 			strings.Join(s.history, "\n\t"))
 	}

@@ -122,8 +122,9 @@ func (s *randomSession) write() {
 	for steps := 1 + s.random.IntN(3); steps > 0 && outcome == ""; steps-- {
 		if s.random.IntN(3) > 0 {
 			outcome = s.try(violations, s.change())
-		} else if outcome = s.try(violations, "SAVEPOINT s"); outcome == "" {
-			if s.try(violations, s.change()) != "" || s.random.IntN(2) == 0 {
+		} else {
+			outcome = s.try(violations, "SAVEPOINT s")
+			if outcome == "" && (s.try(violations, s.change()) != "" || s.random.IntN(2) == 0) {
 				outcome = s.try(conflicts, "ROLLBACK TO s")
 			}
 		}

@@ -170,7 +170,8 @@ func TestDamagedSingleNode(t *testing.T) {
 	}
 	n.Start(t)
 	n.WaitReady(t)
-	if s.rows = s.run(n, "SELECT k FROM stored"); s.rows < 300 {
+	s.rows = s.run(n, "SELECT k FROM stored")
+	if s.rows < 300 {
 		t.Errorf("the salvaged store has %d rows, but 300 were flushed", s.rows)
 	}
 

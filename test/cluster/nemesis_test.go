@@ -157,7 +157,7 @@ func (n *nemesis) inject(t *testing.T, fault string) {
 func (n *nemesis) cut(t *testing.T, fault string, i int) {
 	nodes := n.run.cluster.Nodes
 	for j, other := range nodes {
-		if j == i || fault == bridgeCut && j != (i+1)%len(nodes) {
+		if j == i || (fault == bridgeCut && j != (i+1)%len(nodes)) {
 			continue
 		}
 		if fault != oneWayOut {
@@ -210,7 +210,7 @@ func (n *nemesis) revive(t *testing.T) {
 		default:
 			continue
 		}
-		if last.fault != fullDisk && last.fault != lowDisk || last.victim != i {
+		if (last.fault != fullDisk && last.fault != lowDisk) || last.victim != i {
 			t.Errorf("node %d left by itself after %s (exit code %d):\n%s", i+1, last.fault, node.ExitCode(),
 				tail(node.Log(), 4000))
 		} else {

@@ -76,7 +76,8 @@ func TestWritersUseCurrentBounds(t *testing.T) {
 	stop()
 	total := count("events")
 	for name, rows := range detached {
-		if total += rows; count(name) != rows {
+		total += rows
+		if count(name) != rows {
 			t.Errorf("%s got rows after it was detached", name)
 		}
 	}

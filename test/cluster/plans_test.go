@@ -44,7 +44,7 @@ func TestPinnedPlans(t *testing.T) {
 	c.Nodes[0].waitFor(t, "the report of the regression", func() (reported bool) {
 		for _, n := range c.Nodes {
 			count, _ := n.Metric("cairn_sql_plan_regressions_total")
-			reported = reported || count == 1 && strings.Contains(n.Log(), "has made a statement slower")
+			reported = reported || (count == 1 && strings.Contains(n.Log(), "has made a statement slower"))
 		}
 		return reported
 	})

@@ -327,7 +327,7 @@ func (n *Node) Metric(name string) (float64, bool) {
 	sum, found := 0.0, false
 	for s := bufio.NewScanner(r.Body); s.Scan(); {
 		rest, ok := strings.CutPrefix(s.Text(), name)
-		if !ok || rest == "" || rest[0] != ' ' && rest[0] != '{' {
+		if !ok || rest == "" || (rest[0] != ' ' && rest[0] != '{') {
 			continue
 		}
 		v, err := strconv.ParseFloat(rest[strings.LastIndexByte(rest, ' ')+1:], 64)

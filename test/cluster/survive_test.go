@@ -115,7 +115,7 @@ func (w *writers) verify(t *testing.T, through *Node) {
 		}
 	}
 	for id, times := range found {
-		if times != 1 || !acknowledged[id] && !w.unknown[id] {
+		if times != 1 || (!acknowledged[id] && !w.unknown[id]) {
 			t.Errorf("row %d is there %d times; acknowledged %v, unknown %v", id, times, acknowledged[id],
 				w.unknown[id])
 		}

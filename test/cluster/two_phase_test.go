@@ -19,7 +19,7 @@ func TestPreparedTransactionsSurvive(t *testing.T) {
 	expect := func(conn *pgx.Conn, code, statements string) {
 		t.Helper()
 		_, err := conn.PgConn().Exec(t.Context(), statements).ReadAll()
-		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code != code || !ok && (err != nil || code != "") {
+		if e, ok := errors.AsType[*pgconn.PgError](err); (ok && e.Code != code) || (!ok && (err != nil || code != "")) {
 			t.Fatalf("%s: got %v, want SQLSTATE %q", statements, err, code)
 		}
 	}

@@ -390,7 +390,8 @@ func (w *set) operate(c *client) {
 			read.Elements, err = pgx.CollectRows(rows, pgx.RowTo[int64])
 			return err
 		})
-		if read.End = c.run.now(); outcome == check.Committed {
+		read.End = c.run.now()
+		if outcome == check.Committed {
 			w.reads.add(read)
 		}
 		return

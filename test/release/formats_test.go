@@ -36,7 +36,7 @@ func declaredFormats(t *testing.T, source fs.FS, dirs ...string) []string {
 	for _, dir := range dirs {
 		check(t, fs.WalkDir(source, dir, func(name string, _ fs.DirEntry, err error) error {
 			isGo := path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
-			if err != nil || !isGo && path.Ext(name) != ".proto" {
+			if err != nil || (!isGo && path.Ext(name) != ".proto") {
 				return err
 			}
 			text, err := fs.ReadFile(source, name)
@@ -185,7 +185,7 @@ func explainedChanges(text string, released, own version.Version) (changes []str
 		var gate version.Version
 		if !strings.HasPrefix(line, "+ ") && !strings.HasPrefix(line, "- ") {
 			_, err := fmt.Sscanf(line, "gate %d:", &gate)
-			valid = err == nil && released < gate && gate <= own || strings.HasPrefix(line, "compatible: ")
+			valid = (err == nil && released < gate && gate <= own) || strings.HasPrefix(line, "compatible: ")
 		} else if valid {
 			changes = append(changes, line)
 		}

@@ -340,8 +340,8 @@ func withBrokenRule(t *testing.T, r faultinject.Rule) (out string, failed bool) 
 // complaint returns the line of the output that reports the failure.
 func complaint(out string) string {
 	for line := range strings.Lines(out) {
-		if strings.Contains(line, "seed ") && !strings.Contains(line, "trying") &&
-			!strings.Contains(line, "virtual time") || strings.HasPrefix(line, "panic:") {
+		if (strings.Contains(line, "seed ") && !strings.Contains(line, "trying") &&
+			!strings.Contains(line, "virtual time")) || strings.HasPrefix(line, "panic:") {
 			if _, what, ok := strings.Cut(line, ": seed "); ok {
 				_, line, _ = strings.Cut(what, ": ")
 			}

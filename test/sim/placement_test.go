@@ -196,7 +196,8 @@ func TestRebalancingSettles(t *testing.T) {
 					t.Logf("settled after %s, at a total generation of %d", time.Since(began), now)
 					return
 				}
-				if last = now; time.Since(began) > 2*time.Minute {
+				last = now
+				if time.Since(began) > 2*time.Minute {
 					t.Fatalf("the replicas have not settled: %s", s.rows("SELECT replicas FROM cairn.nodes"))
 				}
 			}

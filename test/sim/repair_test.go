@@ -432,7 +432,7 @@ func TestSalvageOfALostFlush(t *testing.T) {
 		r.must(err)
 		r.must(r.start(m))
 		// The SSTable with the rows may have left the first level already, and then nothing is lost.
-		if left := r.count(); left < older || left < r.rows && len(salvage.Losses) == 0 {
+		if left := r.count(); left < older || (left < r.rows && len(salvage.Losses) == 0) {
 			t.Errorf("%d rows are left after %+v", left, salvage)
 		}
 	})

@@ -108,7 +108,8 @@ func TestDeadlocksAreBrokenSoon(t *testing.T) {
 			var running sync.WaitGroup
 			for i, x := range txns {
 				running.Go(func() {
-					if _, failures[i] = get(ctx, x, names[(i+1)%3], kvpb.LockUpdate); failures[i] == nil {
+					_, failures[i] = get(ctx, x, names[(i+1)%3], kvpb.LockUpdate)
+					if failures[i] == nil {
 						failures[i] = x.Commit(ctx)
 					} else if err := x.Rollback(ctx); err != nil {
 						t.Error(err)

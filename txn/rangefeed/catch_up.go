@@ -81,7 +81,8 @@ func (w *window) halve(next hlc.Timestamp) (freed int64) {
 	}
 	slices.SortFunc(times, hlc.Timestamp.Compare)
 	last := times[len(times)-1]
-	if w.until = times[(len(times)-1)/2]; w.until == last {
+	w.until = times[(len(times)-1)/2]
+	if w.until == last {
 		w.until, w.large = last.Prev(), last
 	}
 	w.changes = slices.DeleteFunc(w.changes, func(c kvpb.Change) bool {

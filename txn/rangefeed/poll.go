@@ -81,7 +81,8 @@ func (f *feed) getCursors(ctx context.Context) (parts []*part, start hlc.Timesta
 		for len(spans) > 0 && bytes.Compare(spans[0].Key, changes.End) < 0 {
 			span := spans[0]
 			p.spans = append(p.spans, kvpb.Span{Key: span.Key, EndKey: keys.Earlier(span.EndKey, changes.End)})
-			if spans = spans[1:]; bytes.Compare(changes.End, span.EndKey) < 0 {
+			spans = spans[1:]
+			if bytes.Compare(changes.End, span.EndKey) < 0 {
 				spans = slices.Concat([]kvpb.Span{{Key: changes.End, EndKey: span.EndKey}}, spans)
 			}
 		}
@@ -100,7 +101,8 @@ func (f *feed) poll(ctx context.Context, args *kvpb.PollArgs) (*kvpb.BatchRespon
 func (f *feed) pollRange(ctx context.Context, p *part, slots chan struct{}, results chan<- pollResult) {
 	for due := time.Now(); ; {
 		args, began := &kvpb.PollArgs{Spans: p.spans, Cursor: p.cursor}, time.Now()
-		if args.Wait = due.Sub(began); args.Wait <= 0 || f.Ordered {
+		args.Wait = due.Sub(began)
+		if args.Wait <= 0 || f.Ordered {
 			args.Wait, args.Lag, due = 0, f.Lag, began.Add(f.Interval)
 		}
 		r := f.pollOnce(ctx, p, args, slots)
@@ -113,7 +115,7 @@ func (f *feed) pollRange(ctx context.Context, p *part, slots chan struct{}, resu
 		if f.Ordered {
 			next = due
 		}
-		if r.err != nil || !r.More && sleep(ctx, time.Until(next)) != nil {
+		if r.err != nil || (!r.More && sleep(ctx, time.Until(next)) != nil) {
 			return
 		}
 	}

@@ -139,7 +139,7 @@ func follow(t *testing.T, c Config, late bool) (written, delivered []string) {
 	}
 	c.OnChanges = func(ctx context.Context, b Batch) error {
 		return b.Each(ctx, func(change *kvpb.Change) error {
-			if change.Timestamp.LessEq(resolved) || c.Ordered && change.Timestamp != b.At {
+			if change.Timestamp.LessEq(resolved) || (c.Ordered && change.Timestamp != b.At) {
 				t.Errorf("%s is in the batch of %s, after %s was resolved", describe(change), b.At, resolved)
 			}
 			delivered = append(delivered, describe(change))

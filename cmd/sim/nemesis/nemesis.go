@@ -450,7 +450,7 @@ func (n *injection) cut(f Fault) {
 	n.eachLink(func(from, to string) {
 		switch {
 		case f == OneWay && hears && from == victim, f == OneWay && !hears && to == victim,
-			f == Bridge && victim != other && (from == victim && to == other || from == other && to == victim),
+			f == Bridge && victim != other && ((from == victim && to == other) || (from == other && to == victim)),
 			(f == Stop || f == Partition) && (from == victim || to == victim):
 			w.Cut(from, to)
 		}

@@ -92,7 +92,7 @@ func pause(until time.Time, changed <-chan struct{}) {
 
 // sooner returns the earlier of two times. A zero time means never.
 func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

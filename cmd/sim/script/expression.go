@@ -177,7 +177,8 @@ func (p *expressionParser) parseOperand() expression {
 
 func (p *expressionParser) parseNumber() expression {
 	v, err := Text(p.tokens[0]).typed()
-	if p.tokens = p.tokens[1:]; err != nil {
+	p.tokens = p.tokens[1:]
+	if err != nil {
 		p.fail(err)
 	}
 	return constant(v)
@@ -229,7 +230,7 @@ func (p *expressionParser) parseCall() expression {
 	if f.seeded && len(arguments) == f.arguments-1 {
 		arguments = append(arguments, variable("default_seed"))
 	}
-	if len(arguments) < f.arguments || len(arguments) > f.arguments && !f.variadic {
+	if len(arguments) < f.arguments || (len(arguments) > f.arguments && !f.variadic) {
 		p.fail(fmt.Errorf("wrong number of arguments for %s", name))
 	}
 	return call(f.apply, arguments...)

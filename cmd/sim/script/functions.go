@@ -120,7 +120,7 @@ func compare[T int64 | float64](less, equal, greater bool) func([]T) (any, error
 		if less && greater {
 			return a[0] != a[1], nil // This includes NaN.
 		}
-		return less && a[0] < a[1] || equal && a[0] == a[1] || greater && a[0] > a[1], nil
+		return (less && a[0] < a[1]) || (equal && a[0] == a[1]) || (greater && a[0] > a[1]), nil
 	}
 }
 

@@ -106,7 +106,8 @@ func permute(a []int64) (any, error) {
 		for round := range uint64(4) {
 			left, right = right, left^murmur2(right<<2|round, seed)&mask
 		}
-		if x = left<<half | right; x < size {
+		x = left<<half | right
+		if x < size {
 			return int64(x), nil
 		}
 	}

@@ -254,7 +254,8 @@ func (p *parser) addBranch(name, condition string) error {
 	if condition != "" {
 		return fmt.Errorf(`\%s takes no argument`, name)
 	}
-	if c.test = -1; name == "endif" {
+	c.test = -1
+	if name == "endif" {
 		for _, exit := range c.exits {
 			commands[exit].target = len(commands)
 		}

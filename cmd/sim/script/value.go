@@ -64,7 +64,8 @@ func (v Value) toInteger() (int64, error) {
 		return i, nil
 	}
 	f, err := v.toDouble()
-	if f = math.RoundToEven(f); err == nil && !(f >= math.MinInt64 && f < -math.MinInt64) {
+	f = math.RoundToEven(f)
+	if err == nil && !(f >= math.MinInt64 && f < -math.MinInt64) {
 		return 0, errOutOfRange
 	}
 	return int64(f), err

@@ -60,7 +60,8 @@ func scanBook(row pgx.CollectableRow) (Book, error) {
 		Author string `json:"author"` // of the old format
 	}
 	err := row.Scan(&id, &stored)
-	if stored.ID = id; stored.Author != "" {
+	stored.ID = id
+	if stored.Author != "" {
 		stored.Authors = []string{stored.Author}
 	}
 	return stored.Book, err

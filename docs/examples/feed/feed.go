@@ -75,7 +75,8 @@ func (f *Feed) Watch(ctx context.Context, reader string, after int64, yield func
 				return err
 			}
 			for _, e := range entries {
-				if after = e.Position; !yield(e) {
+				after = e.Position
+				if !yield(e) {
 					return nil
 				}
 			}

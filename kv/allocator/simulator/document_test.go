@@ -79,7 +79,8 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 		start, steps := s.Now(), 0
 		short := func() int { d := s.Danger(); return d.Short + d.Leaving }
 		settled, err := s.Settle(10*24*time.Hour, func() {
-			if steps++; steps%6 == 0 {
+			steps++
+			if steps%6 == 0 {
 				c.add(s.Now(), s.Imbalance())
 			}
 			if o.repaired == 0 && o.danger.Short+o.danger.Leaving > o.danger.NoQuorum &&

@@ -338,7 +338,8 @@ func (s *Simulation) consider(p *allocator.ClusterView, i int32) (again bool) {
 	if a.None() {
 		return deferred
 	}
-	if s.err = s.check(r, a); s.err != nil {
+	s.err = s.check(r, a)
+	if s.err != nil {
 		return false
 	}
 	s.carryOut(r, a)
@@ -463,7 +464,7 @@ func (s *Simulation) Settle(limit time.Duration, watch func()) (time.Duration, e
 		waiting = false
 		for i := range s.nodes {
 			d := s.nodes[i].died
-			waiting = waiting || d >= 0 && s.now-d <= allocator.DefaultTimeUntilDead+2*Step
+			waiting = waiting || (d >= 0 && s.now-d <= allocator.DefaultTimeUntilDead+2*Step)
 		}
 		if s.now-begin > limit {
 			return 0, fmt.Errorf("not settled after %s: %d ranges pending", limit, len(s.pending))

@@ -58,8 +58,8 @@ func randomCluster(t *testing.T, seed uint64) error {
 		if _, err := s.Settle(48*time.Hour, nil); err != nil {
 			return err
 		}
-		if d := s.Danger(); d.NoQuorum > 0 || d.Leaving > 0 && left() >= 5 ||
-			d.Short > 0 && left() >= s.config.ReplicationFactor {
+		if d := s.Danger(); d.NoQuorum > 0 || (d.Leaving > 0 && left() >= 5) ||
+			(d.Short > 0 && left() >= s.config.ReplicationFactor) {
 			return fmt.Errorf("settled with %+v", d)
 		}
 		if err := evenAndSpread(s, regions, zones, len(dead) == 0); err != nil {

@@ -109,7 +109,8 @@ func startSeaweedFS(t *testing.T) string {
 func TestEncryptedBackupInS3(t *testing.T) {
 	t.Parallel()
 	s := startNode(t)
-	if s.location, _ = startFakeS3(t); *long {
+	s.location, _ = startFakeS3(t)
+	if *long {
 		s.location = startSeaweedFS(t)
 		s.job("backup('"+s.location+"wrong')", "42501")
 	}

@@ -182,7 +182,7 @@ func TestPowerLoss(t *testing.T) {
 			l.stop()
 			l.checkData()
 			writes := slices.DeleteFunc(l.requests.during(always, d.machines...), func(r request) bool {
-				return r.err != nil || r.kind != "write" && r.kind != "transfer"
+				return r.err != nil || (r.kind != "write" && r.kind != "transfer")
 			})
 			if len(writes) == 0 {
 				t.Error("no write was acknowledged")

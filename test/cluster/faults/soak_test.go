@@ -65,7 +65,7 @@ func TestSoak(t *testing.T) {
 	usage := d.newUsage()
 	for l.now() < soakFor.Seconds() {
 		f, victim := faults[rand.IntN(len(faults))], d.machines[rand.IntN(len(d.machines))]
-		if !f.possible() || f.kills && victim == survivor {
+		if !f.possible() || (f.kills && victim == survivor) {
 			continue
 		}
 		l.under(f, victim, func() { d.pass(time.Second + rand.N(avoidedWithin)) })

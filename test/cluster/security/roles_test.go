@@ -57,7 +57,7 @@ func ends(t *testing.T, conn *pgconn.PgConn, want string, texts ...string) {
 	t.Helper()
 	for i, text := range texts {
 		got, err := run(t.Context(), conn, text)
-		if last := i == len(texts)-1; err != nil || last && got != want || !last && got != "" {
+		if last := i == len(texts)-1; err != nil || (last && got != want) || (!last && got != "") {
 			t.Fatalf("%.100s: got SQLSTATE %q and error %v", text, got, err)
 		}
 	}

@@ -166,7 +166,8 @@ func (n target) largeRowsAreReadInPages(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s:%s", row[0], row[1]))
 		}
 		want := strings.Split(list(1000, "#:10000", ","), ",")
-		if want[499], want[899] = "500:1", "900:1"; !slices.Equal(got, want) {
+		want[499], want[899] = "500:1", "900:1"
+		if !slices.Equal(got, want) {
 			t.Errorf("%q: got the rows %v", lock, got)
 		}
 	}

@@ -383,7 +383,7 @@ func savepointsReleaseLocks(t *testing.T, d *node.Demo) {
 		{"SELECT 1 FROM parent WHERE id = 6 FOR SHARE NOWAIT", false}, // the weaker lock is still held
 		{"SELECT 1 FROM parent WHERE id = 6 FOR UPDATE NOWAIT", true},
 	} {
-		if err := b.try(test.statement); (code(err) == "55P03") != test.held || err != nil && !test.held {
+		if err := b.try(test.statement); (code(err) == "55P03") != test.held || (err != nil && !test.held) {
 			t.Errorf("%s: %v", test.statement, err)
 		}
 	}

@@ -211,7 +211,8 @@ func TestFormats(t *testing.T) {
 			var got []row
 			for _, file := range readFiles(t, files, ".parquet") {
 				rows, err := parquet.Read[row](strings.NewReader(file), int64(len(file)))
-				if got = append(got, rows...); err != nil {
+				got = append(got, rows...)
+				if err != nil {
 					return err
 				}
 			}

@@ -85,7 +85,8 @@ func TestMigrateUnderLoad(t *testing.T) {
 	t.Logf("killed node %d:\n%s", victim+1, &output)
 
 	_ = load.Process.Kill()
-	if _ = load.Wait(); strings.Contains(loadOutput.String(), "error") {
+	_ = load.Wait()
+	if strings.Contains(loadOutput.String(), "error") {
 		t.Errorf("pgbench has failed:\n%s", &loadOutput)
 	}
 	source.await("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'", "0")

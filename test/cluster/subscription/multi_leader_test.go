@@ -66,7 +66,8 @@ func (l *link) forward(client net.Conn, address string) {
 func (l *link) setCut(cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.cut = cut; cut {
+	l.cut = cut
+	if cut {
 		for _, conn := range l.conns {
 			conn.Close()
 		}

@@ -182,7 +182,7 @@ func (r *runner) print(text string) {
 
 // formatRow quotes the values that would be invisible or ambiguous.
 func formatRow(values [][]byte) string {
-	isInvisible := func(c rune) bool { return c == utf8.RuneError || c != '\n' && !strconv.IsPrint(c) }
+	isInvisible := func(c rune) bool { return c == utf8.RuneError || (c != '\n' && !strconv.IsPrint(c)) }
 	var shown []string
 	for _, value := range values {
 		text := string(value)
@@ -220,7 +220,7 @@ func (r *runner) printMessage(m *pgproto3.ErrorResponse) {
 	field("DETAIL", m.Detail)
 	field("HINT", m.Hint)
 	field("QUERY", m.InternalQuery)
-	if showContext == "always" || isError && showContext != "never" {
+	if showContext == "always" || (isError && showContext != "never") {
 		field("CONTEXT", m.Where)
 	}
 	if verbosity == "verbose" {

@@ -22,7 +22,7 @@ func TestLibrariesLeaveTheProcessAlone(t *testing.T) {
 		if name == module+"sql/parser/postgres/cstack" {
 			continue // It has no constructor.
 		}
-		if name == "net/http/pprof" || strings.HasPrefix(name, module) && cgoFiles != "0" {
+		if name == "net/http/pprof" || (strings.HasPrefix(name, module) && cgoFiles != "0") {
 			t.Errorf("a public package depends on %s", name)
 		}
 	}

@@ -103,7 +103,7 @@ func apply(tables map[string]*replica, m *FeedMessage, reshaped bool) *Anomaly {
 	default:
 		t.rows[string(m.Key)] = m.After
 	}
-	if exists != (m.Before != nil) || exists && !reshaped && old.String() != m.Before.String() {
+	if exists != (m.Before != nil) || (exists && !reshaped && old.String() != m.Before.String()) {
 		return found("wrong before image", "the %s of %s %s at %s has %s, but the previous version is %s",
 			m.Op, m.Table, m.Key, m.Timestamp, m.Before, old)
 	}

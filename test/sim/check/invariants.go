@@ -73,7 +73,8 @@ func Set(insertions []Insertion, reads []SetRead, final []int64) *Anomaly {
 	for _, r := range reads {
 		seen := make(map[int64]bool, len(r.Elements))
 		for _, e := range r.Elements {
-			if seen[e] = true; !there[e] {
+			seen[e] = true
+			if !there[e] {
 				return found("dirty read", "a read at %s saw element %d, which is not there in the end", r.Begin, e)
 			}
 		}

@@ -46,7 +46,7 @@ func Notifications(notifiers []Notifier, listeners []Listener, present map[int64
 				return found("notification without a commit", "listener %d received %v", i, r)
 			case r.Number < received[n.ID]:
 				return found("duplicate notification", "listener %d received %v twice", i, r)
-			case r.Number > received[n.ID] || r.Number > 0 && l.Received[at-1].Notifier != n.ID:
+			case r.Number > received[n.ID] || (r.Number > 0 && l.Received[at-1].Notifier != n.ID):
 				return found("transaction out of order", "listener %d received %v too early or too late", i, r)
 			case n.endedBefore(l.Listen.Begin):
 				return found("notification from before LISTEN", "listener %d received %v", i, r)

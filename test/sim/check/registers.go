@@ -75,7 +75,7 @@ func Registers(history []RegisterOperation) *Anomaly {
 		clients = max(clients, o.Client+1)
 	}
 	for _, o := range history {
-		if o.Outcome == Aborted || o.Outcome == Unknown && o.Kind == Read {
+		if o.Outcome == Aborted || (o.Outcome == Unknown && o.Kind == Read) {
 			continue
 		}
 		p := porcupine.Operation{ClientId: o.Client, Input: o, Call: int64(o.Begin), Return: int64(o.End)}

@@ -150,7 +150,8 @@ func (o *orderedStream) add(c *rowfeed.Change) error {
 			if r == nil {
 				r = check.FeedRow{}
 			}
-			if r[c.Table.Columns[i].Name] = nil; !values[i].Null {
+			r[c.Table.Columns[i].Name] = nil
+			if !values[i].Null {
 				r[c.Table.Columns[i].Name] = values[i].I
 			}
 		}

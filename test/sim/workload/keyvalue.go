@@ -278,7 +278,8 @@ func (w *Set) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 			r.Elements, err = w.elementsOf(ctx, t)
 			return err
 		})
-		if r.End = e.now(); outcome == check.Committed {
+		r.End = e.now()
+		if outcome == check.Committed {
 			w.reads.add(e, r)
 		}
 		return

@@ -81,7 +81,8 @@ func (w *Past) read(ctx context.Context, c *client, ago time.Duration) {
 	r := check.PastRead{Client: c.id}
 	byScan := c.random.IntN(2) == 0
 	err := c.machine().Do(false, func(db *txn.DB) error {
-		if r.At = db.Clock().Now().Add(-ago); r.At.Less(w.began) {
+		r.At = db.Clock().Now().Add(-ago)
+		if r.At.Less(w.began) {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(ctx, operationTimeout)

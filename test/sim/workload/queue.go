@@ -117,8 +117,8 @@ func (w *Queue) Check() *check.Anomaly {
 		}
 	}
 	for _, e := range w.added.all {
-		if n := certain[e.job]; n > 1 || n > 0 && e.outcome == check.Aborted ||
-			n+possible[e.job] == 0 && e.outcome == check.Committed {
+		if n := certain[e.job]; n > 1 || (n > 0 && e.outcome == check.Aborted) ||
+			(n+possible[e.job] == 0 && e.outcome == check.Committed) {
 			return &check.Anomaly{Name: "lost or duplicated job", Explanation: []string{
 				fmt.Sprintf("job %d, whose insertion was %s, was taken or left %d times", e.job, e.outcome, n),
 			}}

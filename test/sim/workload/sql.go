@@ -149,7 +149,7 @@ func (e *Env) exec(ctx context.Context, statements ...string) error {
 			if err == nil {
 				break
 			}
-			if state := check.SQLState(err); ctx.Err() != nil || strings.HasPrefix(state, "42") && state != "42P07" {
+			if state := check.SQLState(err); ctx.Err() != nil || (strings.HasPrefix(state, "42") && state != "42P07") {
 				return fmt.Errorf("%s: %w", statement, err)
 			} else if state == "42P07" || state == "42701" {
 				break // The object exists, so an earlier attempt has succeeded.

@@ -227,8 +227,12 @@ func CopyFrom(ctx context.Context, conn *pgconn.PgConn, statement, data string) 
 	out.Send(&pgproto3.CopyData{Data: []byte(data)})
 	out.Send(&pgproto3.CopyDone{})
 	deadline, _ := ctx.Deadline()
-	if err := cmp.Or(conn.Conn().SetWriteDeadline(deadline), out.Flush(),
-		conn.Conn().SetWriteDeadline(time.Time{})); err != nil {
+	if err := conn.Conn().SetWriteDeadline(deadline); err != nil {
+		return err
+	}
+	flushErr := out.Flush()
+	resetErr := conn.Conn().SetWriteDeadline(time.Time{})
+	if err := cmp.Or(flushErr, resetErr); err != nil {
 		return err
 	}
 	for {

@@ -340,7 +340,7 @@ var extensionExcuses = []excuse{
 func isPostGISLimit(arguments []string, want, got answer) bool {
 	// It is unspecified whether the other arguments are checked if one of them makes the result NULL.
 	isAbsent := slices.Contains(arguments, null) || slices.Contains(arguments, "{}")
-	return want.code == pgerror.Internal && (got.text == null && isAbsent || postGISLimits.MatchString(want.text))
+	return want.code == pgerror.Internal && ((got.text == null && isAbsent) || postGISLimits.MatchString(want.text))
 }
 
 var postGISLimits = regexp.MustCompile(`Compiled without|mixed.dimension|lwgeom_to_kml2: 'GeometryCollection'|` +

@@ -141,7 +141,7 @@ func (g *generator) call(b builtin) (call, bool) {
 			g.long[t.OID], g.short[t.OID] = samplesOf(t)
 		}
 		choices := g.long[t.OID]
-		if len(choices) == 0 || len(g.short[t.OID]) > 0 && g.IntN(3) == 0 {
+		if len(choices) == 0 || (len(g.short[t.OID]) > 0 && g.IntN(3) == 0) {
 			choices = g.short[t.OID]
 		}
 		if len(choices) == 0 {

@@ -94,7 +94,8 @@ func generate(g *generator, statements chan<- statement) {
 	}
 	for count := 0; len(all) > 0; {
 		for _, i := range g.Perm(len(all)) {
-			if count++; *duration == 0 && count > shortRunStatements || *duration > 0 && time.Now().After(end) {
+			count++
+			if (*duration == 0 && count > shortRunStatements) || (*duration > 0 && time.Now().After(end)) {
 				return
 			}
 			if c, ok := g.call(all[i]); ok {
@@ -156,7 +157,7 @@ func (s statement) expression(args []string) string {
 		args[last] = "VARIADIC " + args[last]
 	}
 	text := fmt.Sprintf("%q(%s)", o.Name, strings.Join(args, ", "))
-	if o.Kind == types.WindowFunction || o.Kind == types.AggregateFunction && s.window {
+	if o.Kind == types.WindowFunction || (o.Kind == types.AggregateFunction && s.window) {
 		text += " OVER (ORDER BY g)"
 	}
 	return text

@@ -95,7 +95,8 @@ func normalize(dump string) string {
 // requireSameDump fails the test with the differences between two dumps, if there are any.
 func requireSameDump(t *testing.T, what, want, got string) {
 	t.Helper()
-	if want, got = normalize(want), normalize(got); want == got {
+	want, got = normalize(want), normalize(got)
+	if want == got {
 		return
 	}
 	diff, _ := difflib.GetUnifiedDiffString(difflib.UnifiedDiff{ // Writing to a string cannot fail.

@@ -205,7 +205,7 @@ func compareGenerated(t *testing.T, statements []string) {
 			maria.rows[0][1] = displayWidth.ReplaceAllString(maria.rows[0][1], "$1")
 		}
 		d := difference(cairn, maria)
-		if d == "" || cairn.number != 0 && maria.number != 0 {
+		if d == "" || (cairn.number != 0 && maria.number != 0) {
 			continue
 		}
 		if slices.ContainsFunc(excuses, func(e *regexp.Regexp) bool { return e.MatchString(statement) }) {

@@ -37,7 +37,8 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 		for reader.NextRow() {
 			row := make([]string, len(reader.Values()))
 			for i, v := range reader.Values() {
-				if row[i] = string(v); v == nil {
+				row[i] = string(v)
+				if v == nil {
 					row[i] = "␀"
 				}
 			}

@@ -174,9 +174,9 @@ func compareStatements(t *testing.T, ctx context.Context, servers [2]*pgconn.PgC
 		}
 		// A built-in object of PostgreSQL may also be reported as undefined.
 		refused := refusals[1] != nil &&
-			(refusals[1].Code == "0A000" || refusals[0] == nil &&
-				(refusals[1].Code == "42883" || refusals[1].Code == "42704"))
-		if !refused && (refusals[0] != nil || refusals[1] != nil) || len(chapters) == 0 && refused {
+			(refusals[1].Code == "0A000" || (refusals[0] == nil &&
+				(refusals[1].Code == "42883" || refusals[1].Code == "42704")))
+		if (!refused && (refusals[0] != nil || refusals[1] != nil)) || (len(chapters) == 0 && refused) {
 			t.Errorf("%s\nPostgreSQL says %v, Cairn %v", statement, refusals[0], refusals[1])
 			continue
 		}

@@ -31,7 +31,7 @@ func TestConcurrentDependencies(t *testing.T) {
 	check := func(t *testing.T, statement string, err error, want string) {
 		t.Helper()
 		failure, failed := errors.AsType[*pgconn.PgError](err)
-		if failed && failure.Code != want || !failed && (err != nil || want != "") {
+		if (failed && failure.Code != want) || (!failed && (err != nil || want != "")) {
 			t.Fatalf("%s returned %v, want SQLSTATE %q", statement, err, want)
 		}
 	}

@@ -248,7 +248,8 @@ func (r Reply) String() string {
 		for _, row := range result.Rows {
 			fields := make([]string, len(row))
 			for i, f := range row {
-				if fields[i] = string(f); f == nil {
+				fields[i] = string(f)
+				if f == nil {
 					fields[i] = "NULL"
 				}
 			}

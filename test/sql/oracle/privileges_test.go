@@ -117,7 +117,8 @@ func (s *matrixServer) try(t *testing.T, statement string) string {
 	results, err := s.user.Exec(t.Context(), "BEGIN; "+statement).ReadAll()
 	var outcome string
 	if e, ok := err.(*pgconn.PgError); ok {
-		if outcome = e.Code + " " + e.Message; e.Code != "2BP01" { // Dependent objects are listed in another order.
+		outcome = e.Code + " " + e.Message
+		if e.Code != "2BP01" { // Dependent objects are listed in another order.
 			outcome += " " + e.Detail
 		}
 	} else if err != nil {

@@ -66,7 +66,8 @@ func TestSmith(t *testing.T) {
 			out, err = oracle.Execute(ctx, conn, sql)
 		}
 		cancel()
-		if outcomes[out.SQLState]++; err != nil || strings.HasPrefix(out.SQLState, "XX") && !told[out.Message] {
+		outcomes[out.SQLState]++
+		if err != nil || (strings.HasPrefix(out.SQLState, "XX") && !told[out.Message]) {
 			told[out.Message] = true
 			t.Errorf("%s %s, %v:%s", out.SQLState, out.Message, err, sql)
 		}

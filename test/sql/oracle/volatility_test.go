@@ -39,7 +39,8 @@ func TestVolatility(t *testing.T) {
 		expected, compared := read(query), 0
 		for _, o := range overloads {
 			if want, ok := expected[[2]types.OID{o.OID}]; ok {
-				if compared++; o.Volatility != want {
+				compared++
+				if o.Volatility != want {
 					t.Errorf("%s (OID %d) has volatility %c, want %c", o.Name, o.OID, o.Volatility, want)
 				}
 			}

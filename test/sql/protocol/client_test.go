@@ -182,7 +182,8 @@ func (c *client) perform(s step) {
 			c.skipping = false
 			return
 		case *pgproto3.CloseComplete:
-			if closes--; flushes && closes == 0 {
+			closes--
+			if flushes && closes == 0 {
 				return
 			}
 		case *pgproto3.BindComplete:
@@ -241,8 +242,8 @@ func (c *client) awaitCopyData() {
 func (c *client) copyIn(s step, syncs bool) {
 	_, simple := s.end.(*pgproto3.Query)
 	// If other messages follow the COPY, the server is about to end the session, and a signal would race with that.
-	alone := simple || syncs && count[*pgproto3.Execute](s.messages) == 1 &&
-		count[*pgproto3.Execute](s.messages[len(s.messages)-1:]) == 1
+	alone := simple || (syncs && count[*pgproto3.Execute](s.messages) == 1 &&
+		count[*pgproto3.Execute](s.messages[len(s.messages)-1:]) == 1)
 	if alone && s.duringCopy != noSignal {
 		c.awaitCopyData()
 		if c.interrupt(s.duringCopy); s.duringCopy == terminate {
@@ -314,7 +315,8 @@ func (c *client) noteMessage(m pgproto3.BackendMessage) {
 	var body any
 	switch m := m.(type) {
 	case *pgproto3.ErrorResponse:
-		if body = m.Severity + " " + m.Code; slices.Contains(driverRoutines, m.Routine) {
+		body = m.Severity + " " + m.Code
+		if slices.Contains(driverRoutines, m.Routine) {
 			body = fmt.Sprint(body, " ", m.Routine)
 		} else if strings.Contains(m.Message, "SELECT FOR KEY SHARE in a read-only transaction") {
 			body = refusedCheck
@@ -330,7 +332,8 @@ func (c *client) noteMessage(m pgproto3.BackendMessage) {
 	case *pgproto3.DataRow:
 		var values []string
 		for _, v := range m.Values {
-			if values = append(values, fmt.Sprintf("%q", v)); v == nil {
+			values = append(values, fmt.Sprintf("%q", v))
+			if v == nil {
 				values[len(values)-1] = "NULL"
 			}
 		}

@@ -170,7 +170,8 @@ func (g *generator) step() step {
 			}
 		}
 	}
-	if s.end = (&pgproto3.Sync{}); g.chance(25) {
+	s.end = (&pgproto3.Sync{})
+	if g.chance(25) {
 		s.end = &pgproto3.Flush{}
 	}
 	return s
@@ -183,7 +184,8 @@ func (g *generator) statement() string {
 	}
 	n := g.IntN(total)
 	for _, group := range statementGroups {
-		if n -= group.weight; n < 0 {
+		n -= group.weight
+		if n < 0 {
 			return strings.NewReplacer("#", strconv.Itoa(1+g.IntN(6)), "@", pick(g, "p", "q"), "%", pick(g, "a", "c")).
 				Replace(pick(g, group.statements...))
 		}

@@ -50,7 +50,7 @@ func compareSessions(t *testing.T, sessions int, urls ...string) {
 	seed := tier.Seed(t)
 	findings := map[string]bool{}
 	done, end := 0, time.Now().Add(*duration)
-	for ; (*duration == 0 && done < sessions || time.Now().Before(end)) && len(findings) < *maxFindings; done++ {
+	for ; ((*duration == 0 && done < sessions) || time.Now().Before(end)) && len(findings) < *maxFindings; done++ {
 		script := generate(seed + uint64(done))
 		c.node = int((seed + uint64(done)) % uint64(len(urls)))
 		c.tally.Cases++

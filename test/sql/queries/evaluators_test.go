@@ -49,7 +49,7 @@ func TestEvaluatorsAgree(t *testing.T) {
 	}
 	tables := map[string]string{} // by the name of the type in the catalog
 	for n, sample := range oracle.OrderedTypes {
-		if *duration == 0 && !slices.Contains(kernelTypes, sample.Name) || strings.ContainsAny(sample.Name, `("`) {
+		if (*duration == 0 && !slices.Contains(kernelTypes, sample.Name)) || strings.ContainsAny(sample.Name, `("`) {
 			continue
 		}
 		table := fmt.Sprint("sample", n)

@@ -149,7 +149,7 @@ func (g *generator) leaf(s scope, c class) marked {
 	own, hasOwn := g.columnOf(s.own, c)
 	outer, hasOuter := g.columnOf(s.outer, c)
 	switch {
-	case hasOuter && (g.percent(25) || !hasOwn && g.percent(80)):
+	case hasOuter && (g.percent(25) || (!hasOwn && g.percent(80))):
 		return mark(string(c), outer)
 	case hasOwn && g.percent(80):
 		return mark(string(c), own)
@@ -161,7 +161,7 @@ func (g *generator) leaf(s scope, c class) marked {
 
 // expression returns an expression that is nested at most depth levels deep, not counting those within subqueries.
 func (g *generator) expression(s scope, c class, depth int) marked {
-	if depth <= 0 || c != truth && g.percent(35) {
+	if depth <= 0 || (c != truth && g.percent(35)) {
 		if c == truth && g.percent(85) {
 			return mark(string(c), g.comparison(s, 0))
 		}
@@ -173,7 +173,7 @@ func (g *generator) expression(s scope, c class, depth int) marked {
 		e = g.subquery(s, c, depth-1)
 	case g.percent(10):
 		e = g.call(s, c, depth-1)
-	case c == sample || c != truth && g.percent(35) || g.percent(8):
+	case c == sample || (c != truth && g.percent(35)) || g.percent(8):
 		e = g.conditional(s, c, depth-1)
 	case c == truth && g.percent(45):
 		e = g.comparison(s, depth-1)
@@ -263,7 +263,7 @@ func (g *generator) comparison(s scope, depth int) marked {
 // call returns a call of a user-defined function if there is a suitable one, and otherwise another expression.
 func (g *generator) call(s scope, c class, depth int) marked {
 	suitable := slices.DeleteFunc(slices.Clone(g.functions), func(f function) bool {
-		return f.set || f.result[0] != c || !f.pure && (s.pure || g.budget <= 0)
+		return f.set || f.result[0] != c || (!f.pure && (s.pure || g.budget <= 0))
 	})
 	if len(suitable) == 0 {
 		return g.conditional(s, c, depth)

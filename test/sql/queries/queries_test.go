@@ -67,7 +67,8 @@ func TestQueries(t *testing.T) {
 			continue
 		}
 		t.Errorf("seed %d:\n%s", seed+uint64(rounds), report)
-		if found++; found == *findings {
+		found++
+		if found == *findings {
 			break
 		}
 	}

@@ -351,7 +351,7 @@ func (g *generator) oneRow(s scope, classes []class, depth int) marked {
 	values := func(c class) marked { return g.expression(s, c, depth+1) }
 	t := choose(g, g.tables...)
 	switch n := g.IntN(100); {
-	case n < 15 || with != "" && n < 50:
+	case n < 15 || (with != "" && n < 50):
 		return with + "SELECT " + selectList(classes, values)
 	case n < 35 && slices.Equal(t.key, []string{"id"}):
 		g.budget--
@@ -385,7 +385,8 @@ func (g *generator) with(s scope, depth int) (marked, scope) {
 		r := relation{name: g.name("w")}
 		classes := append([]class{number}, g.classes(g.IntN(3))...)
 		var body marked
-		if r.columns = resultColumns(classes); g.percent(25) {
+		r.columns = resultColumns(classes)
+		if g.percent(25) {
 			body, recursive = g.recursion(s, r, classes, depth-1), "RECURSIVE "
 		} else {
 			body = g.query(s, classes, depth-1)
@@ -457,16 +458,20 @@ func (g *generator) statement() statement {
 	if g.percent(35) {
 		with, inside := g.with(scope{}, depth)
 		rows, lockable := g.rows(inside, classes, depth)
-		if s.sql = with + "SELECT" + rows; len(lockable) > 0 {
+		s.sql = with + "SELECT" + rows
+		if len(lockable) > 0 {
 			s.lock = g.pick(" FOR UPDATE", " FOR NO KEY UPDATE", " FOR SHARE", " FOR KEY SHARE") + " OF " +
 				g.pick(lockable...) + g.pick("", "", " SKIP LOCKED", " NOWAIT")
 		}
-	} else if s.sql = g.query(scope{}, classes, depth); g.percent(25) {
-		s.sql = "SELECT * FROM (" + s.sql + ") q"
 	} else {
-		return s
+		s.sql = g.query(scope{}, classes, depth)
+		if !g.percent(25) {
+			return s
+		}
+		s.sql = "SELECT * FROM (" + s.sql + ") q"
 	}
-	if s.ordered = g.percent(50); s.ordered {
+	s.ordered = g.percent(50)
+	if s.ordered {
 		s.sql += " ORDER BY " + g.orderOf(classes) + g.sometimes(50, func() marked { return " LIMIT 3" })
 	}
 	return s

@@ -68,7 +68,8 @@ func (g *generator) schema() (all []definition) {
 		add(name, g.table(t)...)
 		add(name, g.triggers(t)...)
 		add(name, g.policy(t)...)
-		if g.tables = append(g.tables, t); g.percent(40) {
+		g.tables = append(g.tables, t)
+		if g.percent(40) {
 			t.view = name + "_view"
 			add(t.view, fmt.Sprintf("CREATE VIEW %s%s AS SELECT id, a, b, t, k, f, v FROM %s x WHERE %s%s", t.view,
 				g.viewOptions(), name, g.expression(scope{own: qualified("x", tableColumns), pure: true}, truth, 1),
@@ -110,7 +111,7 @@ func (g *generator) table(t *table) []marked {
 		case text:
 			typeName = g.pick("text", "varchar(20)")
 		}
-		if primary && slices.Contains(t.key, c.sql) || c.class != truth && c.class != array && g.percent(12) {
+		if (primary && slices.Contains(t.key, c.sql)) || (c.class != truth && c.class != array && g.percent(12)) {
 			typeName, notNull = typeName+" NOT NULL", append(notNull, c.sql)
 		}
 		columns = append(columns, c.sql+" "+typeName)

@@ -193,7 +193,8 @@ func runPrepared(s *session, e execution) result {
 		if s.failure.code != "" {
 			return r
 		}
-		if r = s.executePrepared(arguments); tolerated && isConstraintError(s.failure.code) {
+		r = s.executePrepared(arguments)
+		if tolerated && isConstraintError(s.failure.code) {
 			s.failure = result{}
 		}
 		s.exec("ROLLBACK TO before")

@@ -323,7 +323,8 @@ func (c *checker) round(seed uint64, limit int) (found []finding) {
 		case strings.HasPrefix(sql, "ALTER TYPE"):
 			next = probe
 		}
-		if c.counts[outcome]++; outcome == accepted {
+		c.counts[outcome]++
+		if outcome == accepted {
 			g.world = c.sessions[0].world()
 		}
 		if sql == copies || (outcome == accepted && len(script)%*every == 0) {

@@ -375,7 +375,7 @@ func (t dataType) isRelation() bool {
 
 func (g *generator) typeOf(kind string) dataType {
 	return pickIf(g, g.Types, func(t dataType) bool {
-		return t.Kind == kind || kind == "table" && t.Kind == "partitioned" || kind == "relation" && t.isRelation()
+		return t.Kind == kind || (kind == "table" && t.Kind == "partitioned") || (kind == "relation" && t.isRelation())
 	})
 }
 
@@ -390,7 +390,7 @@ func (g *generator) typeNamed(name string) dataType {
 func (g *generator) anyType() string {
 	all := []string{"integer", "integer", "text", "text", "boolean"}
 	for _, t := range g.Types {
-		if !t.isRelation() && t.Kind != "array" && t.Kind != "multirange" || g.IntN(12) == 0 {
+		if (!t.isRelation() && t.Kind != "array" && t.Kind != "multirange") || g.IntN(12) == 0 {
 			all = append(all, t.Name)
 		}
 	}
@@ -528,7 +528,7 @@ func (g *generator) bareName() string {
 // row returns the columns and the values of an INSERT into the relation. One column in n is left to its default.
 func (g *generator) row(value func(t string) string, n int) string {
 	columns := slices.DeleteFunc(slices.Clone(g.relation.Columns), func(c column) bool {
-		return c.Generated || !c.Serial && c.Name != "a" && g.IntN(n) == 0
+		return c.Generated || (!c.Serial && c.Name != "a" && g.IntN(n) == 0)
 	})
 	if len(columns) == 0 {
 		return "DEFAULT VALUES"
@@ -630,7 +630,8 @@ func (g *generator) fromClause() (sql string, all []column) {
 func (g *generator) fromItem(aliases *[]string) (sql string, columns, scope []column) {
 	t := g.typeOf("relation")
 	alias, inner := t.Bare, *g
-	if inner.depth++; slices.Contains(*aliases, alias) || g.IntN(2) == 0 {
+	inner.depth++
+	if slices.Contains(*aliases, alias) || g.IntN(2) == 0 {
 		alias = g.unused(names, aliases)
 	}
 	*aliases = append(*aliases, alias)

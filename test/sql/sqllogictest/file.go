@@ -32,7 +32,8 @@ func RunFile(ctx context.Context, dsn, name string, o Options) (Result, error) {
 	if _, err := admin.Exec(ctx, "CREATE DATABASE "+database).ReadAll(); err != nil {
 		return Result{}, err
 	}
-	if config.Database = database; o.Engine == "mysql" {
+	config.Database = database
+	if o.Engine == "mysql" {
 		config.RuntimeParams["dialect"] = o.Engine
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)

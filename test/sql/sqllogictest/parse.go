@@ -71,9 +71,9 @@ func (p *parser) next() (*record, error) {
 		rec.line = p.line
 		switch f[0] {
 		case "skipif":
-			rec.skip = rec.skip || len(f) > 1 && f[1] == p.engine
+			rec.skip = rec.skip || (len(f) > 1 && f[1] == p.engine)
 		case "onlyif":
-			rec.skip = rec.skip || len(f) > 1 && f[1] != p.engine
+			rec.skip = rec.skip || (len(f) > 1 && f[1] != p.engine)
 		case "hash-threshold":
 			if len(f) < 2 {
 				return nil, p.malformed("hash-threshold needs a number")
@@ -91,7 +91,7 @@ func (p *parser) next() (*record, error) {
 			}
 			rec = &record{hashThreshold: p.hashThreshold}
 		case "statement":
-			if len(f) < 2 || f[1] != "ok" && f[1] != "error" {
+			if len(f) < 2 || (f[1] != "ok" && f[1] != "error") {
 				return nil, p.malformed("statement needs ok or error")
 			}
 			rec.expectError = f[1] == "error"

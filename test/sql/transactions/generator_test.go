@@ -52,15 +52,18 @@ func (g *generator) key(keyType, n string, odd bool) string {
 	var value string
 	switch {
 	case strings.Contains(keyType, "char") || keyType == "text":
-		if value = "'k' || " + n; odd {
+		value = "'k' || " + n
+		if odd {
 			value += " || ' '"
 		}
 	case strings.Contains(keyType, "time") || keyType == "date":
-		if value = "date '2000-01-01' + " + n; odd {
+		value = "date '2000-01-01' + " + n
+		if odd {
 			value += " + interval '1 microsecond'"
 		}
 	default:
-		if value = n; odd {
+		value = n
+		if odd {
 			value += " + " + g.pick("0.4", "0.0", "0.6", "40000")
 		}
 	}
@@ -128,7 +131,8 @@ func (g *generator) expand(template string) string {
 // statements expands a template of statements that end with semicolons. "¦" stands for a semicolon in a body.
 func (g *generator) statements(template string) (list []string) {
 	for sql := range strings.SplitSeq(g.expand(template), ";") {
-		if sql = strings.Join(strings.Fields(sql), " "); sql != "" {
+		sql = strings.Join(strings.Fields(sql), " ")
+		if sql != "" {
 			list = append(list, strings.ReplaceAll(sql, "¦", ";"))
 		}
 	}
@@ -182,7 +186,7 @@ func (g *generator) next(status byte) []string {
 		// A failure usually loses only the last few statements.
 		g.savepoints = max(1, g.savepoints-g.IntN(5)/3)
 		return []string{fmt.Sprintf("ROLLBACK TO s%d", g.savepoints)}
-	case status == 'E' || status == 'T' && n < 12:
+	case status == 'E' || (status == 'T' && n < 12):
 		end := g.pick("COMMIT", "COMMIT", "COMMIT", "ROLLBACK")
 		if status == 'T' && !g.changedSchema {
 			return []string{"PREPARE TRANSACTION 'script'", end + " PREPARED 'script'"}

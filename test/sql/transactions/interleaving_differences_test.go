@@ -52,10 +52,10 @@ func knownDifference(
 		}
 	case want.Waits() && !got.Waits() && updateLocks > 0 && is(`FOR KEY SHARE.* (SKIP|NOWAIT)`):
 		return exemption.NeverWaitsForRow, true
-	case blocked && ownLocks+otherLocks > 1 && (waits(`^LOCK`) || is(`^LOCK`) && isBlocked(got)):
+	case blocked && ownLocks+otherLocks > 1 && (waits(`^LOCK`) || (is(`^LOCK`) && isBlocked(got))):
 		return exemption.StrongLockQueue, true
-	case ownLocks+otherLocks > 0 && (is(usesForeignKey) || waits(usesForeignKey) || is(`^LOCK`) && !blocked &&
-		slices.ContainsFunc(taken, func(s step) bool { return matches(usesForeignKey, s.statement) })):
+	case ownLocks+otherLocks > 0 && (is(usesForeignKey) || waits(usesForeignKey) || (is(`^LOCK`) && !blocked &&
+		slices.ContainsFunc(taken, func(s step) bool { return matches(usesForeignKey, s.statement) }))):
 		return exemption.EarlyTableLocks, true
 	case want.SQLState() == "40P01" && got.Err == nil && waits(`^(UPDATE|DELETE|MERGE)`) && x.locksInBeforeTrigger():
 		return exemption.AvoidedDeadlock, true

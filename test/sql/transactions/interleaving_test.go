@@ -73,7 +73,7 @@ func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) 
 		r.nodes = append(r.nodes, conn)
 	}
 	deadline, n, findings := time.Now().Add(*duration/2), 0, 0
-	for ; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
+	for ; findings < *maxFindings && ((*duration == 0 && n < count) || time.Now().Before(deadline)); n++ {
 		seed := seed + uint64(n)
 		x := newInterleaving(seed, cmp.Or(*onlyLevel, []string{readCommitted, readCommitted, serializable}[seed%3]))
 		if x.level == readCommitted {
@@ -190,7 +190,8 @@ func (r *interleavings) takeStep(
 		f.transcript += err.Error()
 		return nil, stuck
 	}
-	if r.steps++; events[0].Waits() {
+	r.steps++
+	if events[0].Waits() {
 		r.waits++
 	}
 	for _, e := range events {
@@ -387,7 +388,8 @@ func (r *interleavings) findSerialOrder(
 			if inBlock[e.Session] {
 				continue
 			}
-			if c.ended = len(f.taken); succeeded && len(c.statements) > 0 {
+			c.ended = len(f.taken)
+			if succeeded && len(c.statements) > 0 {
 				history = append(history, c)
 			}
 			delete(open, e.Session)

@@ -64,7 +64,7 @@ func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 	postgres, deadline := oracle.StartPostgres(t), time.Now().Add(*duration/2)
 	total := totals{Tally: exemption.NewTally(t)}
 	findings := 0
-	for n := 0; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
+	for n := 0; findings < *maxFindings && ((*duration == 0 && n < count) || time.Now().Before(deadline)); n++ {
 		r := &run{
 			t: t, totals: &total, servers: [2]*pgconn.PgConn{connect(t, postgres), connect(t, nodes[n%len(nodes)])},
 		}

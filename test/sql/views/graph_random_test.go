@@ -175,7 +175,7 @@ y);
 			}
 		}
 	}
-	if matched < *rounds*5 || bidirectional == 0 && *rounds > 1 {
+	if matched < *rounds*5 || (bidirectional == 0 && *rounds > 1) {
 		t.Errorf("only %d patterns had several matches, and %d searches were bidirectional", matched, bidirectional)
 	}
 }

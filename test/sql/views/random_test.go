@@ -77,7 +77,8 @@ func (g generator) query() string {
 		targets = []string{value(), g.pick(value(), alias()+".n")}
 	} else {
 		for range kind - 1 {
-			if groups = append(groups, value()); g.IntN(5) > 0 {
+			groups = append(groups, value())
+			if g.IntN(5) > 0 {
 				targets = append(targets, groups[len(groups)-1])
 			}
 		}

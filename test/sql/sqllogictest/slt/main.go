@@ -57,7 +57,8 @@ func main() {
 					return
 				}
 				unexpected++
-				if shown++; shown <= *failures {
+				shown++
+				if shown <= *failures {
 					fmt.Printf("%s:%d: %s\n    %s\n", short, f.Line, f.Reason,
 						strings.ReplaceAll(f.SQL, "\n", "\n    "))
 				}
