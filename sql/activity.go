@@ -307,7 +307,7 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 			row.XID = catalog.TransactionNumber(row.Transaction)
 		}
 		if x := a.catalog.Load(); x != nil {
-			row.Tables, row.Wanted = x.Locks()
+			row.Tables, row.Wanted = x.Locker().Status()
 		}
 	case !a.lastTxn.IsZero():
 		row.Transaction, row.Ended = a.lastTxn.String(), true

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/gateway/admission"
 	"github.com/cairndb/cairn/sql/gateway/rolebudget"
 	"github.com/cairndb/cairn/sql/parser"
@@ -84,7 +85,7 @@ func (f *statementFrame) beginScan(t *catalog.Table) (done func()) {
 
 // checkNotScanned returns error 55006 if a plan writes to the table that a schema change is reading.
 func (f *statementFrame) checkNotScanned(uses []catalog.TableUse) error {
-	if f.scanned != nil && slices.Contains(uses, catalog.TableUse{ID: f.scanned.ID, Mode: catalog.RowExclusive}) {
+	if f.scanned != nil && slices.Contains(uses, catalog.TableUse{ID: f.scanned.ID, Mode: lock.RowExclusive}) {
 		return pgerror.Newf(pgerror.ObjectInUse, "cannot modify %q while a schema change is reading it", f.scanned.Name)
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
@@ -87,10 +88,10 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 	if tables := view.Incremental.Tables; len(tables) > 1 {
 		m.session.tx.step() // At READ COMMITTED, the statement's snapshot may be older than a rewrite.
 		for _, table := range tables {
-			uses = append(uses, catalog.TableUse{ID: table, Mode: catalog.RowShare})
+			uses = append(uses, catalog.TableUse{ID: table, Mode: lock.RowShare})
 		}
 	}
-	uses = append(uses, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+	uses = append(uses, catalog.TableUse{ID: id, Mode: lock.RowExclusive})
 	if err := m.session.frame.checkNotScanned(uses); err != nil {
 		return nil, err
 	}

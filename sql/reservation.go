@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -110,19 +111,19 @@ func (r *retrier) reserveTables(ctx context.Context, limit time.Duration, keepsL
 }
 
 // reserveInOrder returns the number of tables that it has dealt with.
-func (r *retrier) reserveInOrder(ctx context.Context, tables []catalog.TableUse, lapse time.Time) (int, error) {
+func (r *retrier) reserveInOrder(ctx context.Context, tables []lock.Request, lapse time.Time) (int, error) {
 	s := r.s
 	if err := s.openSchema(ctx); err != nil {
 		return 0, err
 	}
 	for i, u := range tables {
-		privileged, err := r.mayBlockWriters(ctx, u.ID)
+		privileged, err := r.mayBlockWriters(ctx, catalog.ID(u.ID))
 		switch {
 		case err != nil:
 		case privileged:
-			err = s.tx.catalog.Reserve(ctx, u)
+			err = s.tx.catalog.Locker().Reserve(ctx, u)
 		case time.Now().Before(lapse):
-			err = s.tx.catalog.ReserveUntil(ctx, u, lapse)
+			err = s.tx.catalog.Locker().ReserveUntil(ctx, u, lapse)
 		}
 		if err != nil {
 			return i, err

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/txn"
 )
@@ -52,7 +52,7 @@ type retrier struct {
 	began        int64
 	firstFailure time.Time
 	// tables are the locks that would have protected the failed attempts, and reserved is set if this attempt has them.
-	tables   []catalog.TableUse
+	tables   []lock.Request
 	reserved bool
 	// lapse is the end of the reservations for which the user has no privilege, in all attempts.
 	lapse time.Time
@@ -110,7 +110,7 @@ func (r *retrier) restart(ctx context.Context, err error, keepsLocks bool) error
 // limitReservations makes the reservations end soon if the transaction continues as a block.
 func (r *retrier) limitReservations() {
 	if tx := &r.s.tx; !r.lapse.IsZero() && tx.state == inBlock && tx.catalog != nil {
-		tx.catalog.EndReservations(timeToCommit)
+		tx.catalog.Locker().EndReservations(timeToCommit)
 	}
 }
 

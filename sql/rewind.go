@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -171,7 +172,7 @@ type transactionMark struct {
 	kv         txn.Savepoint
 	locks      txn.LockMark
 	catalog    catalog.Savepoint
-	tableLocks catalog.LockMark
+	tableLocks lock.Savepoint
 	audited    int
 }
 
@@ -180,7 +181,7 @@ func (transactionPart) mark(s *Session, m *sessionMark) {
 	if !m.isWhole() {
 		s.ensureTxn()
 		t.kv, t.locks, t.audited = s.tx.kv.Savepoint(), s.tx.kv.MarkLocks(), s.audit.changes
-		t.catalog, t.tableLocks = s.tx.catalog.Savepoint(), s.tx.catalog.MarkLocks()
+		t.catalog, t.tableLocks = s.tx.catalog.Savepoint(), s.tx.catalog.Locker().Savepoint()
 	}
 	t.state, t.modes = s.tx.state, s.tx.transactionModes
 }

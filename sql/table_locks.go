@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
@@ -34,11 +35,11 @@ func (tx *transaction) planAndLock(
 		}
 		for _, t := range p.Changed { // No node writes the target of a MERGE that has only DO NOTHING.
 			if t.View == nil {
-				u.add(t.ID, catalog.RowExclusive)
+				u.add(t.ID, lock.RowExclusive)
 			}
 		}
 		for _, t := range p.Locked {
-			u.add(t.ID, catalog.RowShare)
+			u.add(t.ID, lock.RowShare)
 		}
 		current, err := r.lockAll(ctx, tx.catalog, u.uses)
 		if err != nil || (current && !tx.catalog.NamesMayHaveChanged(mark)) {
@@ -96,7 +97,7 @@ type followedKey struct {
 	deletes bool
 }
 
-func (u *tableUses) add(id catalog.ID, mode catalog.TableMode) {
+func (u *tableUses) add(id catalog.ID, mode lock.Mode) {
 	i := slices.IndexFunc(u.uses, func(u catalog.TableUse) bool { return u.ID == id })
 	if i < 0 {
 		u.uses = append(u.uses, catalog.TableUse{ID: id, Mode: mode})
@@ -120,7 +121,7 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 		u.writes(n.Table, n.Assigns)
 		err = u.addReferencingTables(n.Table, false, n.Assigns)
 	case *plan.Delete:
-		u.add(n.Table.ID, catalog.RowExclusive)
+		u.add(n.Table.ID, lock.RowExclusive)
 		err = u.addReferencingTables(n.Table, true, anyColumn)
 	}
 	for _, input := range n.Inputs() {
@@ -136,10 +137,10 @@ func anyColumn(catalog.ColumnID) bool { return true }
 // writes records the table locks for writing new values to t: RowExclusive on t itself, and RowShare on each table that
 // a foreign key of t must check. The callback assigned reports whether the statement writes a column.
 func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) bool) {
-	u.add(t.ID, catalog.RowExclusive)
+	u.add(t.ID, lock.RowExclusive)
 	for i := range t.ForeignKeys {
 		if f := &t.ForeignKeys[i]; f.IsChecked() && slices.ContainsFunc(f.Columns, assigned) {
-			u.add(f.ReferencedTable, catalog.RowShare)
+			u.add(f.ReferencedTable, lock.RowShare)
 		}
 	}
 }
@@ -161,7 +162,7 @@ func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigne
 			action = f.OnDelete
 		}
 		if action == catalog.NoAction || action == catalog.Restrict {
-			u.add(f.Table, catalog.RowShare)
+			u.add(f.Table, lock.RowShare)
 			continue
 		}
 		referencing, err := u.resolver.TableByID(u.ctx, f.Table)
@@ -169,7 +170,7 @@ func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigne
 			return err
 		}
 		if deletes && action == catalog.Cascade {
-			u.add(f.Table, catalog.RowExclusive)
+			u.add(f.Table, lock.RowExclusive)
 			err = u.addReferencingTables(referencing, true, anyColumn)
 		} else {
 			changed := func(id catalog.ColumnID) bool {
@@ -210,7 +211,8 @@ func (s *Session) withLockYield(ctx context.Context, run func() error) error {
 		younger := func(e kvpb.WaitEdge) bool {
 			return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp)
 		}
-		if s.tx.catalog.Holds(catalog.ID(table)) && (attempt > 0 || !slices.ContainsFunc(deadlock.Cycle, younger)) {
+		hasLock := s.tx.catalog.Locker().HasAny(lock.ID(table))
+		if hasLock && (attempt > 0 || !slices.ContainsFunc(deadlock.Cycle, younger)) {
 			return err
 		}
 		s.client.Rewind(output) // Discard the attempt's notices, unless they have been sent.
@@ -225,14 +227,14 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	if err := s.tx.requireBlock("LOCK TABLE"); err != nil {
 		return err
 	}
-	mode := catalog.TableMode(n.Mode)
+	mode := lock.Mode(n.Mode)
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
 	s.tx.statements++ // A later statement must not restart the transaction, because that would release the locks.
 	if n.NoWait {
-		s.tx.catalog.SetLockWait(kvpb.WaitError, 0)
-		defer s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
+		s.tx.catalog.Locker().SetWait(kvpb.WaitError, 0)
+		defer s.tx.catalog.Locker().SetWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
 	}
 	for i := range n.Tables {
 		err := s.withLockYield(ctx, func() error { return s.lockTable(ctx, &n.Tables[i], mode) })
@@ -247,7 +249,7 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	return nil
 }
 
-func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode catalog.TableMode) error {
+func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode lock.Mode) error {
 	for {
 		// The name is resolved without a lock, because two sessions that both held a weak lock would deadlock when they
 		// upgrade it.
@@ -269,13 +271,13 @@ func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode ca
 const strongLockPrivileges = catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate | catalog.MayMaintain
 
 func (s *Session) lockRelation(
-	ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode,
+	ctx context.Context, r catalog.Relation, name *parser.TableName, mode lock.Mode,
 ) error {
 	oneOf := strongLockPrivileges
 	switch mode {
-	case catalog.AccessShare:
+	case lock.AccessShare:
 		oneOf |= catalog.MaySelect | catalog.MayInsert
-	case catalog.RowShare, catalog.RowExclusive:
+	case lock.RowShare, lock.RowExclusive:
 		oneOf |= catalog.MayInsert
 	}
 	if r.Kind() != catalog.SequenceKind {

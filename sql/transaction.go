@@ -540,7 +540,7 @@ func (s *Session) openSchema(ctx context.Context) error {
 		return err
 	}
 	s.ensureTxn()
-	s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
+	s.tx.catalog.Locker().SetWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
 	if !s.tx.asOf.IsEmpty() {
 		if err := s.tx.catalog.UseHistoricalSchema(ctx); err != nil {
 			return err

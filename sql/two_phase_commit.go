@@ -62,7 +62,7 @@ func (s *Session) runPrepareTransaction(ctx context.Context, name string) (strin
 		err = cmp.Or(s.checkPreparable(name), s.requireAllowed(ctx, settings.AllowPrepare, "prepare a transaction"))
 	}
 	if err == nil {
-		s.tx.catalog.EndReservations(0) // They would otherwise last as long as the prepared transaction.
+		s.tx.catalog.Locker().EndReservations(0) // They would otherwise last as long as the prepared transaction.
 		err = s.commitBy(ctx, func(ctx context.Context) error { return s.prepareKV(ctx, name) })
 	}
 	if err != nil {

@@ -68,7 +68,7 @@ func (x *Transaction) amends(id ID) bool {
 
 // readCommitted reads the newest committed version of a table's descriptor. It uses a separate transaction,
 // because if x read the descriptor itself, that read would conflict with the write that Lock may later make to it from
-// another transaction (see Fence).
+// another transaction (see lock.Fence).
 func (x *Transaction) readCommitted(ctx context.Context, id ID) (d Descriptor, err error) {
 	if x.txn.Options().ReadOnly {
 		return nil, errReadOnly
@@ -111,7 +111,7 @@ func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 		return err
 	}
 	n.Head().Version = old.Head().Version + 1
-	if err := x.store(ctx, n, old, x.foreignFence(old)); err != nil {
+	if err := x.store(ctx, n, old, x.locks.Foreign(old.Head().Fence)); err != nil {
 		return err
 	}
 	x.changes.amendments = slices.DeleteFunc(slices.Clone(x.changes.amendments),

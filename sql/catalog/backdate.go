@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -33,8 +34,8 @@ func (m *Manager) MayReadNewest(key []byte, inView bool) bool {
 
 // ChangesSharedSchema reports whether x has changed an object that is not temporary, or has locked one for that.
 func (x *Transaction) ChangesSharedSchema() bool {
-	for id := range x.fenced {
-		if x.isShared(id) {
+	for id := range x.locks.Fenced() {
+		if x.isShared(ID(id)) {
 			return true
 		}
 	}
@@ -43,10 +44,12 @@ func (x *Transaction) ChangesSharedSchema() bool {
 
 // WritesSharedTables reports whether x has locked a table that is not temporary in order to write it.
 func (x *Transaction) WritesSharedTables() bool {
-	return slices.ContainsFunc(x.copyHolds(), func(h tableHold) bool {
-		_, isTable := h.table.(*Table)
-		return isTable && h.modes.has(RowExclusive) && x.isShared(h.id)
-	})
+	for u := range x.locks.Uses() {
+		if _, isTable := u.Relation.(*Table); isTable && u.Mode == lock.RowExclusive && x.isShared(ID(u.ID)) {
+			return true
+		}
+	}
+	return false
 }
 
 // isShared reports whether other sessions can read the keys with a table ID, before or after x's commit.

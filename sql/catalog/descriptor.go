@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -66,9 +67,9 @@ type Header struct {
 	Initial []InitialGrants `json:"initialGrants,omitempty"`
 	// Fence identifies the schema change that has locked the relation, and is nil if there is none. See
 	// Transaction.LockForSchemaChange.
-	Fence *Fence `json:"fence,omitempty"`
+	Fence *lock.Fence `json:"fence,omitempty"`
 	// Guarded marks a table that LOCK TABLE has recently locked in a strong mode. Every statement that uses a guarded
-	// table takes its lock in the KV lock table, not only in memory. See table_lock.go.
+	// table takes its lock in the KV lock table, not only in memory. See package lock.
 	Guarded bool `json:"guarded,omitempty"`
 
 	// types is the TypeSet in which the OIDs of the descriptor's user-defined types were looked up. It is nil if the
@@ -81,29 +82,6 @@ type Header struct {
 	bytes   int64
 	charges charges
 }
-
-// Fence is a lock that is stored in a relation's descriptor. A schema change writes it before it alters the relation,
-// and removes it when it commits or rolls back. Every node sees the fence through its schema cache, and makes
-// statements wait before they use the relation. A fence stays valid as long as the catalog lease of the node that runs
-// the change, so a crashed node cannot block a table forever.
-type Fence struct {
-	Node        int32  `json:"node"`
-	Incarnation string `json:"incarnation"` // identifies the node's process
-	Transaction uint64 `json:"transaction"` // unique within the process
-	// Shared is set if the fence blocks only writers, as for CREATE INDEX. Readers may continue, but must take their
-	// table locks in the KV lock table, as for a Guarded table. The fence's owner can then block them later by
-	// upgrading its lock, without storing another fence.
-	Shared bool `json:"shared,omitempty"`
-}
-
-// sameOwner reports whether two fences, either of which may be nil, belong to one transaction.
-func (f *Fence) sameOwner(other *Fence) bool {
-	return f != nil && other != nil &&
-		f.Node == other.Node && f.Incarnation == other.Incarnation && f.Transaction == other.Transaction
-}
-
-// excludes reports whether the fence, which may be nil, blocks a statement that needs the given weak lock mode.
-func (f *Fence) excludes(mode TableMode) bool { return f != nil && (!f.Shared || mode == RowExclusive) }
 
 // Head returns h. It lets every type that embeds Header implement Descriptor.
 func (h *Header) Head() *Header { return h }

@@ -1,5 +1,5 @@
 // Package catalog holds the descriptors of databases, schemas, tables, views, sequences, roles, types and functions. It
-// stores, caches and leases them, resolves names to them, and implements table locks and privilege checks.
+// stores, caches and leases them, resolves names to them, locks tables, and checks privileges.
 //
 //	binder, executor → Resolver ─┬→ the node's cache (Manager) ─→ KV, once per schema change
 //	                             └→ the transaction's own uncommitted changes
@@ -26,14 +26,9 @@
 //
 // # Locks
 //
-// Tables have PostgreSQL's lock modes. A weak lock needs no KV request unless another transaction locks the table in a
-// strong mode; see table_lock.go.
-//
-// A change that is incompatible with running transactions locks the table (Transaction.LockForSchemaChange). A separate
-// transaction stores a Fence in the descriptor, and the change waits until no node uses an earlier version. A statement
-// that the fence excludes waits until the fence is gone. A shared fence excludes only writers. The changing transaction
-// stores the new version without the fence, so it commits and unlocks atomically. Any node may remove the fence of a
-// node whose lease has expired.
+// Package lock implements the table locks, and stores its marks in the descriptors. A lookup of a table takes
+// AccessShare, so a descriptor that a transaction has seen can change only in ways that its lock permits. A change that
+// is incompatible with running transactions calls Transaction.LockForSchemaChange.
 //
 // # Snapshots
 //
@@ -63,7 +58,7 @@
 //	image.go, restore.go                             the schema in a backup, and the creation of its objects
 //	transaction*.go, amend.go                        a transaction's view, its changes and its commit
 //	resolver.go, resolve.go, list.go                 name resolution and listing
-//	table_lock.go, table_hold.go, fence.go           strong locks, weak locks and fences
+//	lock_statement.go, lock_change.go, lock_marks.go the locks of statements and of DDL; the store of their marks
 //	table_snapshot.go, backdate.go                   tables as an older snapshot may read them
 //	privilege.go, rights.go, password.go             ACLs, privilege checks and SCRAM verifiers
 //	statistics.go, row_counters.go                   planner statistics and the counters for auto-analyze

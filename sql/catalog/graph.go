@@ -282,8 +282,8 @@ func (x *Transaction) checkReliances(g *Graph, reliances []reliance) error {
 // hasOnlyFenced reports whether two committed schemas differ in nothing but the fences of x.
 func (x *Transaction) hasOnlyFenced(older, latest *snapshot) bool {
 	return !slices.ContainsFunc(latest.changedSince(older), func(id ID) bool {
-		fenced, ok := x.fenced[id]
-		return !ok || versionOf(latest.byID.get(id)) != fenced || versionOf(older.byID.get(id)) != fenced-1
+		fenced := x.fencedVersion(id)
+		return fenced == 0 || versionOf(latest.byID.get(id)) != fenced || versionOf(older.byID.get(id)) != fenced-1
 	})
 }
 

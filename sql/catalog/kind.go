@@ -3,6 +3,7 @@ package catalog
 import (
 	"strconv"
 
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -11,6 +12,7 @@ import (
 type Descriptor interface {
 	Head() *Header
 	Kind() Kind
+	lock.Relation
 }
 
 // Relation is a Descriptor that belongs to a schema: a *Table, *View, *Sequence, *Type or Definition. Types and

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -12,28 +11,20 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
 
 // lease is a node's catalog lease, which is stored under keys.LeasePrefix.
 type lease struct {
-	Node        int32  `json:"node"`
-	Incarnation string `json:"incarnation"`
+	lock.Process
 	// Expiration is a wall time in nanoseconds. Transactions that use the lease must commit before it.
 	Expiration int64 `json:"expiration"`
 	// Epoch is the schema epoch of the node's cache. Using lists the older table versions that the node's running
 	// transactions still use.
-	Epoch uint64 `json:"epoch"`
-	Using []use  `json:"using,omitempty"`
-}
-
-// use is an older version of a table that a running transaction uses.
-type use struct {
-	ID      ID      `json:"id"`
-	Version Version `json:"version"`
-	// Reads is set if the transaction only reads the table in that version.
-	Reads bool `json:"reads,omitempty"`
+	Epoch uint64            `json:"epoch"`
+	Using []lock.OldVersion `json:"using,omitempty"`
 }
 
 func leaseKey(node kvpb.NodeID) []byte {
@@ -59,19 +50,19 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		if err != nil {
 			return err
 		}
-		if !m.lockUses(ctx) {
+		if !m.locks.Transfer(ctx) {
 			epoch = m.leased.Load() // The next poll tries again.
 		}
 		// The versions in use are collected after the new schema has been published, because from then on no
 		// transaction can start to use an older version.
-		using := m.using()
+		using := m.locks.OldVersions()
 		if len(using) > 0 && m.config.Stalled != nil && m.config.Stalled() {
 			return errors.New("this node's disk is stalled, and a schema change must not wait for its transactions")
 		}
 		expiration = m.now() + int64(m.config.LeaseDuration)
 		leased = epoch
 		row, err := json.Marshal(lease{
-			Node: int32(m.config.Node), Incarnation: m.incarnation, Expiration: expiration, Epoch: epoch, Using: using,
+			Process: m.process, Expiration: expiration, Epoch: epoch, Using: using,
 		})
 		if err != nil {
 			return err
@@ -132,12 +123,8 @@ func (m *Manager) release(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
-	m.activeMu.Lock()
-	unused := m.active == nil
-	if unused { // A transaction that begins later finds no lease, and acquires one when refreshing is free again.
-		m.expiration.Store(0)
-	}
-	m.activeMu.Unlock()
+	// A transaction that begins later finds no lease, and acquires one when refreshing is free again.
+	unused := m.locks.IfIdle(func() { m.expiration.Store(0) })
 	if unused {
 		m.deleteLease(ctx)
 	}
@@ -157,88 +144,10 @@ func (m *Manager) deleteLease(ctx context.Context) {
 	}
 }
 
-// using returns the older versions that running transactions use.
-func (m *Manager) using() []use {
-	current := m.current.Load()
-	var using []use
-	m.eachHold(func(_ *Transaction, h *tableHold) {
-		older := func(v Version) bool {
-			d := current.byID.get(h.id)
-			return v != 0 && (d == nil || d.Head().Version != v)
-		}
-		if older(h.written) {
-			using = append(using, use{ID: h.id, Version: h.written})
-		}
-		if older(h.first) && h.first != h.written {
-			using = append(using, use{ID: h.id, Version: h.first, Reads: true})
-		}
-	})
-	// If a writer and a reader use the same version, the writer's entry sorts first and is kept.
-	slices.SortFunc(using, func(a, b use) int {
-		if c := cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Version, b.Version)); c != 0 || a.Reads == b.Reads {
-			return c
-		} else if a.Reads {
-			return 1
-		}
-		return -1
-	})
-	return slices.CompactFunc(using, func(a, b use) bool { return a.ID == b.ID && a.Version == b.Version })
-}
-
-// inUse reports whether a running transaction of this node uses a table.
-func (m *Manager) inUse() (used bool) {
-	m.eachHold(func(_ *Transaction, h *tableHold) { used = used || h.first != 0 })
-	return used
-}
-
-// usesOlder reports whether a running transaction of this node, other than exclude, uses a version of the table below
-// v. If the writers parameter is true, it ignores transactions that only read the table.
-func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction) (found bool) {
-	m.eachHold(func(x *Transaction, h *tableHold) {
-		found = found || x != exclude && h.id == id && h.usesOlder(v, writers)
-	})
-	return found
-}
-
 // WaitForVersion waits until no node can use a version of the table below v, whether through a plan, a running
 // transaction or its lease. Version v must have been committed. For a dropped table, pass its last version plus one.
 func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
-	return m.waitForOldVersionUsers(ctx, id, v, false, nil)
-}
-
-// waitForOldVersionUsers waits until no transaction on any node, other than exclude, uses a version of the table below
-// v. If the writers parameter is true, it ignores transactions that only read the table.
-func (m *Manager) waitForOldVersionUsers(
-	ctx context.Context, id ID, v Version, writers bool, exclude *Transaction,
-) error {
-	if s := m.current.Load(); s.epoch != 0 {
-		if d := s.byID.get(id); d != nil && d.Head().Version < v {
-			if err := m.refresh(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	m.waiters.Add(1)
-	defer m.waiters.Add(-1)
-	for {
-		m.activeMu.Lock()
-		ended := m.ended
-		m.activeMu.Unlock()
-		if !m.usesOlder(id, v, writers, exclude) {
-			break
-		}
-		select {
-		case <-ended:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	// Now wait for the other nodes. A node may still use an older version if its lease records an earlier schema epoch
-	// than this node's, which already includes v, or if the lease lists such a version as in use. Each such lease must
-	// be renewed or expire.
-	epoch := m.current.Load().epoch
-	older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
-	return m.awaitLeases(ctx, epoch, func(l lease) bool { return slices.ContainsFunc(l.Using, older) })
+	return m.locks.AwaitVersion(ctx, lock.ID(id), lock.Version(v))
 }
 
 // waitForEpoch waits until all nodes with a valid lease have seen the given epoch.
@@ -308,15 +217,4 @@ func (m *Manager) readLeases(ctx context.Context, t *txn.Txn, prefix []byte) (ro
 		}
 	}
 	return rows, nil
-}
-
-func pauseFor(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -42,17 +43,17 @@ type Config struct {
 
 // Manager holds a node's cache of the schema and its catalog lease. It is safe for concurrent use.
 //
-// Its locks are acquired in this order: the refreshing channel, mu, activeMu, Transaction.mu. Only refreshing, which
-// allows one refresh of the cache at a time, is held across I/O.
+// The refreshing channel, which allows one refresh of the cache at a time, is acquired before mu and before the mutexes
+// of package lock. Only refreshing is held across I/O.
 type Manager struct {
 	// changeSerial numbers the uncommitted schema changes of all transactions. See SchemaVersion.
 	changeSerial atomic.Uint64
 
-	config      Config
-	incarnation string
-	ctx         context.Context // canceled by Close
-	cancel      context.CancelFunc
-	done        sync.WaitGroup
+	config  Config
+	process lock.Process
+	ctx     context.Context // canceled by Close
+	cancel  context.CancelFunc
+	done    sync.WaitGroup
 
 	// current is the newest known schema.
 	current atomic.Pointer[snapshot]
@@ -69,6 +70,8 @@ type Manager struct {
 	aloneAt atomic.Uint64
 	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
+	// leasePins counts the transactions whose fences depend on the lease.
+	leasePins atomic.Int32
 
 	pollNow chan struct{}                          // capacity 1; makes poll check for changes now
 	resume  chan struct{}                          // capacity 1; wakes poll after an idle period
@@ -78,18 +81,12 @@ type Manager struct {
 	refreshing chan struct{} // a mutex that can be acquired with a context
 
 	mu         sync.Mutex
-	fences     int           // guarded by mu; fences that this node holds
 	nextID     ID            // guarded by mu; the IDs in [nextID, endID) are reserved
 	endID      ID            // guarded by mu
 	allocating chan struct{} // a mutex for the ID allocator
 	polled     chan struct{} // guarded by mu; closed when the next poll has ended
 
-	activeMu sync.Mutex
-	active   *Transaction  // guarded by activeMu; head of the list of running transactions
-	waiters  atomic.Int32  // number of goroutines that wait on ended
-	ended    chan struct{} // guarded by activeMu; closed when a transaction ends
-
-	numbers atomic.Uint64 // numbers the transactions that store fences
+	locks *lock.Manager
 
 	statistics statisticsCache
 }
@@ -143,13 +140,13 @@ func NewManager(c Config) *Manager {
 		refreshing: make(chan struct{}, 1),
 		allocating: make(chan struct{}, 1),
 		polled:     make(chan struct{}),
-		ended:      make(chan struct{}),
 	}
 	var random [8]byte
 	for i := range random {
 		random[i] = byte(rand.Uint32())
 	}
-	m.incarnation = hex.EncodeToString(random[:])
+	m.process = lock.Process{Node: int32(c.Node), Incarnation: hex.EncodeToString(random[:])}
+	m.locks = lock.NewManager(lockCatalog{m}, m.process)
 	m.current.Store(m.emptySnapshot())
 	setRowIDNode(c.Node)
 	m.ctx, m.cancel = context.WithCancel(context.Background())
@@ -169,6 +166,7 @@ func (m *Manager) Start(ctx context.Context) error {
 func (m *Manager) Close() {
 	m.cancel()
 	m.done.Wait()
+	m.locks.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	if m.expiration.Swap(0) != 0 {
@@ -238,45 +236,8 @@ func (m *Manager) beginPoll() chan struct{} {
 // Begin returns the view of the schema for transaction t. The caller must end it with Committed or RolledBack.
 func (m *Manager) Begin(t *txn.Txn, names Names) *Transaction {
 	x := &Transaction{manager: m, txn: t, names: names, readViews: readViews{began: t.ReadTimestamp()}}
-	m.activeMu.Lock()
-	x.next = m.active
-	if m.active != nil {
-		m.active.previous = x
-	}
-	m.active = x
-	m.activeMu.Unlock()
+	m.locks.Begin(&x.locks, t)
 	return x
-}
-
-// end removes x from the list of running transactions.
-func (m *Manager) end(x *Transaction) {
-	m.activeMu.Lock()
-	defer m.activeMu.Unlock()
-	if x.previous != nil {
-		x.previous.next = x.next
-	} else if m.active == x {
-		m.active = x.next
-	}
-	if x.next != nil {
-		x.next.previous = x.previous
-	}
-	x.next, x.previous = nil, nil
-	m.wakeDrainsLocked()
-}
-
-// wakeDrains wakes the goroutines that wait in Manager.waitForOldVersionUsers for old table versions to fall out of
-// use. It is called after a transaction has released table locks.
-func (m *Manager) wakeDrains() {
-	m.activeMu.Lock()
-	defer m.activeMu.Unlock()
-	m.wakeDrainsLocked()
-}
-
-func (m *Manager) wakeDrainsLocked() {
-	if m.waiters.Load() > 0 {
-		close(m.ended)
-		m.ended = make(chan struct{})
-	}
 }
 
 // publish makes s the cached schema, unless the cache already has the same or a newer epoch.
@@ -380,7 +341,7 @@ func (m *Manager) poll() {
 	pause := m.config.PollInterval
 	ticker := time.NewTicker(pause)
 	defer ticker.Stop()
-	var published []use
+	var published []lock.OldVersion
 	idle := 0
 	for {
 		select {
@@ -390,10 +351,7 @@ func (m *Manager) poll() {
 		case <-m.pollNow:
 		}
 		polled := m.beginPoll()
-		m.mu.Lock()
-		fencing := m.fences > 0
-		m.mu.Unlock()
-		if m.used.Swap(false) || fencing || m.inUse() || len(published) > 0 {
+		if m.used.Swap(false) || m.leasePins.Load() > 0 || m.locks.InUse() || len(published) > 0 {
 			idle = 0
 		} else {
 			idle++
@@ -421,7 +379,7 @@ func (m *Manager) poll() {
 			continue
 		}
 		err := m.refresh(m.ctx)
-		using := m.using()
+		using := m.locks.OldVersions()
 		// As long as this node's lease is valid, other nodes' schema changes wait for it to record the new epoch, and
 		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)

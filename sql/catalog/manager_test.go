@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/harness/onestore"
@@ -391,7 +392,7 @@ func TestGuardedFlagExpires(t *testing.T) {
 		nodes[0].create("t")
 		locker, user := nodes[1].begin(), nodes[0].begin()
 		id := nodes[0].table(user, "t").ID
-		if err := locker.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.ShareRowExclusive}); err != nil {
+		if err := locker.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: lock.ShareRowExclusive}); err != nil {
 			t.Fatal(err)
 		}
 		if !nodes[0].manager.Table(id).Guarded {
@@ -667,7 +668,7 @@ func TestConcurrentShareLocksWaitForAllNodes(t *testing.T) {
 			for _, n := range nodes {
 				x := n.begin()
 				go func() {
-					err := x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.Share})
+					err := x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: lock.Share})
 					if err == nil && !n.manager.Table(id).Guarded {
 						err = errors.New("the lock was granted on a node whose writers take no locks")
 					}
@@ -688,7 +689,7 @@ func TestShareLocksBehindAWriterDoNotWaitForEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := cluster(t, 1)[0]
 		id, writer := n.create("t").ID, n.begin()
-		if err := writer.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.RowExclusive}); err != nil {
+		if err := writer.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: lock.RowExclusive}); err != nil {
 			t.Fatal(err)
 		}
 		const holders = 8
@@ -696,9 +697,10 @@ func TestShareLocksBehindAWriterDoNotWaitForEachOther(t *testing.T) {
 		for range holders {
 			x := n.begin()
 			defer n.rollback(x)
-			x.SetLockWait(kvpb.WaitBlock, time.Minute)
-			go func() { done <- x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.Share}) }()
-			for wanted := (catalog.TableUse{}); wanted.ID == 0 || !n.manager.Table(id).Guarded; _, wanted = x.Locks() {
+			x.Locker().SetWait(kvpb.WaitBlock, time.Minute)
+			go func() { done <- x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: lock.Share}) }()
+			var wanted lock.Request
+			for ; wanted.ID == 0 || !n.manager.Table(id).Guarded; _, wanted = x.Locker().Status() {
 				time.Sleep(time.Millisecond)
 			}
 		}

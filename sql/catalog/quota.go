@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
@@ -38,7 +39,7 @@ func (x *Transaction) ShareQuota(session *Transaction) { x.limits.Quota = sessio
 
 // memoryOf estimates the memory of a descriptor from the result of encodeBody, including its entries in the cache's
 // trees. Its fence, which may be nil, does not count, because one role may store it and another remove it.
-func memoryOf(body []byte, fence *Fence) int64 {
+func memoryOf(body []byte, fence *lock.Fence) int64 {
 	size := len(body)
 	if fence != nil {
 		stored, _ := json.Marshal(fence) // A Fence has only strings, numbers and Booleans.

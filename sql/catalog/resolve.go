@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -79,13 +80,13 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 			return x.peek(id), nil
 		}
 	}
-	d, err := x.holdRelation(ctx, TableUse{id, AccessShare})
+	d, err := x.useRelation(ctx, TableUse{id, lock.AccessShare})
 	x.footprint.noteDescriptor(id, d)
 	if t, isTable := d.(*Table); isTable {
 		d, err = x.atSnapshot(ctx, t)
 	}
 	if err == nil {
-		err = x.checkHolds(true)
+		err = x.checkUsedTables(true)
 	}
 	if err != nil || d == nil {
 		return nil, err

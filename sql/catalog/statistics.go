@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -261,7 +262,7 @@ func (x *Transaction) StoreStatistics(ctx context.Context, id ID, a *Analysis) e
 // AssumeSize replaces the size in a table's statistics, except where an argument is negative. Other transactions see it
 // when x commits.
 func (x *Transaction) AssumeSize(ctx context.Context, t *Table, rows, bytes float64) error {
-	if err := x.LockTable(ctx, TableUse{ID: t.ID, Mode: ShareUpdateExclusive}); err != nil {
+	if err := x.LockTable(ctx, TableUse{ID: t.ID, Mode: lock.ShareUpdateExclusive}); err != nil {
 		return err
 	}
 	all, err := x.RowCountersOf(ctx, []*Table{t})

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -87,7 +88,7 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 	case err != nil:
 		return nil, err
 	case seen.table.Primary.ID == t.Primary.ID:
-	case x.txn.Options().Isolation == kvpb.ReadCommitted && x.copyHold(t.ID).modes.weak() > AccessShare:
+	case x.txn.Options().Isolation == kvpb.ReadCommitted && x.locks.WeakMode(lock.ID(t.ID)) > lock.AccessShare:
 		return t, nil // An insertion or a constraint check does not read the snapshot, and checkRead stops the rest.
 	case seen.isForbidden:
 		return nil, x.StaleDescriptorError(t.ID)

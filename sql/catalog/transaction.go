@@ -4,10 +4,9 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/txn"
 )
@@ -21,7 +20,7 @@ import (
 //   - BeforeCommit before each attempt to commit;
 //   - Committed or RolledBack exactly once at the end, even if the transaction is going to be retried, in which case
 //     the retry gets a new Transaction;
-//   - Savepoint and MarkLocks at SAVEPOINT, and RollbackTo and ReleaseLocks at ROLLBACK TO;
+//   - Savepoint, also of the Locker, at SAVEPOINT, and RollbackTo and ReleaseLocks at ROLLBACK TO;
 //   - LockStatementTables, with the plan's tables, before it runs a plan.
 //
 // A Transaction belongs to one session and is not safe for concurrent use.
@@ -30,16 +29,9 @@ type Transaction struct {
 	txn     *txn.Txn
 	names   Names
 
-	next, previous *Transaction // guarded by Manager.activeMu
+	locks lock.Locker
 
-	mu sync.Mutex
-	// holds are the tables that the transaction uses or locks. Guarded by mu.
-	holds       []tableHold
-	inlineHolds [4]tableHold // initial backing array of holds
-	wanted      TableUse     // the lock requested last; guarded by mu
-	wait        kvpb.WaitPolicy
-	lockTimeout time.Duration
-	grants      int // the number of successful calls of lockNames
+	mu sync.Mutex // guards readViews.completeAt
 
 	readViews
 
@@ -69,8 +61,6 @@ type Transaction struct {
 	replaced *snapshot
 	// stored holds the version that each changed descriptor had before the transaction, or 0 if it is new.
 	stored map[ID]Version
-	fenced map[ID]Version // the fenced tables, and the versions that carry the fence
-	number uint64         // identifies the transaction in fences
 	// lockedAfterSnapshot are the fenced tables whose rows may be newer than the snapshot. See movePastUsers.
 	lockedAfterSnapshot []ID
 	// shared is set if the transaction has changed an object that is not temporary, so that Committed must wait for the
@@ -100,8 +90,6 @@ type Transaction struct {
 	pinnedSchemas map[string]ID
 	// footprint is set during Record.
 	footprint *Footprint
-	// binding is set during WhileBinding.
-	binding bool
 
 	// charged is the amount in limits.Account. copiedBytes is the memory of private or listed.
 	limits               Limits
@@ -167,7 +155,7 @@ func (x *Transaction) OnBeforeCommit(f func(context.Context) error) {
 }
 
 // Changed reports whether the transaction has written or fenced any descriptor.
-func (x *Transaction) Changed() bool { return x.changes.descriptors.len() > 0 || len(x.fenced) > 0 }
+func (x *Transaction) Changed() bool { return x.changes.descriptors.len() > 0 || x.locks.HasFences() }
 
 // Created reports whether the transaction has created the descriptor.
 func (x *Transaction) Created(id ID) bool {
@@ -178,13 +166,12 @@ func (x *Transaction) Created(id ID) bool {
 // HasSchemaLock reports whether other transactions are unable to write a relation until x ends, because x has created
 // it or locked it with LockForSchemaChange.
 func (x *Transaction) HasSchemaLock(id ID) bool {
-	_, fenced := x.fenced[id]
-	return fenced || x.Created(id)
+	return x.locks.HasFenced(lock.ID(id)) || x.Created(id)
 }
 
 // Exclusive reports whether x owns a relation and other transactions cannot read it either.
 func (x *Transaction) Exclusive(id ID) bool {
-	return x.Created(id) || x.HasSchemaLock(id) && x.holdsIn(id, AccessExclusive)
+	return x.Created(id) || x.HasSchemaLock(id) && x.locks.Has(lock.ID(id), lock.AccessExclusive)
 }
 
 // changed reports whether the transaction has stored its own version of a descriptor.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -50,28 +51,26 @@ func (x *Transaction) checkTerm() error {
 	if x.term < x.manager.RejoinedIn() && x.txn.HasWrites() {
 		return pgerror.New(pgerror.SerializationFailure, "the transaction was aborted while its node was cut off")
 	}
-	if x.checkHolds(true) == nil {
+	if x.checkUsedTables(true) == nil {
 		x.term = term
 		return nil
 	}
-	return x.checkHolds(x.txn.HasWrites())
+	return x.checkUsedTables(x.txn.HasWrites())
 }
 
-// checkHolds is the part of checkTerm that compares the tables. Unless all is set, it skips those that have only been
-// read. Each lookup of a table checks all, so that a transaction never combines the versions from before and after a
-// gap in the lease.
-func (x *Transaction) checkHolds(all bool) error {
+// checkUsedTables is the part of checkTerm that compares the tables. Unless all is set, it skips those that have only
+// been read. Each lookup of a table checks all, so that a transaction never combines the versions from before and after
+// a gap in the lease.
+func (x *Transaction) checkUsedTables(all bool) error {
 	if x.deadline == 0 || x.term == x.manager.term.Load() {
 		return nil
 	}
 	current := x.manager.current.Load()
-	for _, h := range x.copyHolds() {
-		if !all && h.modes.weak() <= AccessShare {
-			continue
-		}
-		if d := current.byID.get(h.id); h.first != 0 && !x.HasSchemaLock(h.id) &&
-			(d == nil || d.Head().Version != h.first) {
-			return x.StaleDescriptorError(h.id)
+	for u := range x.locks.Uses() {
+		id := ID(u.ID)
+		isChecked := all || u.Mode > lock.AccessShare
+		if isChecked && !x.HasSchemaLock(id) && versionOf(current.byID.get(id)) != Version(u.First) {
+			return x.StaleDescriptorError(id)
 		}
 	}
 	return nil
@@ -84,7 +83,8 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		}
 	}
 	// Remove the fence from tables that were locked but not changed.
-	for id := range x.fenced {
+	for fenced := range x.locks.Fenced() {
+		id := ID(fenced)
 		if d, known := x.changes.descriptors.lookUp(id); known && (d == nil || d.Head().Fence == nil) {
 			continue
 		}
@@ -92,7 +92,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
+		if d == nil || !x.locks.Owns(d.Head().Fence) {
 			return x.StaleDescriptorError(id)
 		}
 		if err := x.WriteKeepingFence(ctx, Clone(d)); err != nil {
@@ -183,10 +183,10 @@ func (x *Transaction) Committed(ctx context.Context) {
 		// The cache must be updated even if the client has gone away.
 		ctx = context.WithoutCancel(ctx)
 		m.committed(ctx, x.changes.descriptors, x.epoch, x.txn.CommitTimestamp())
-		m.countFences(-len(x.fenced))
+		x.locks.FencesCommitted()
 		x.reportChanges()
 	}
-	m.end(x)
+	x.locks.End()
 	x.uncharge()
 	if x.epoch != 0 && x.shared && !x.quiet {
 		bounded, cancel := context.WithTimeout(ctx, 2*m.config.LeaseDuration)
@@ -207,14 +207,14 @@ func (x *Transaction) Committed(ctx context.Context) {
 // rolls back the KV transaction, unless that has already happened, and removes the fences.
 func (x *Transaction) RolledBack(ctx context.Context) {
 	m := x.manager
-	m.end(x)
+	x.locks.End()
 	x.uncharge()
-	if len(x.fenced) > 0 {
+	if x.locks.HasFences() {
 		// The transaction's locks on the descriptors would block the removal of the fences.
 		if err := x.txn.Rollback(context.WithoutCancel(ctx)); err != nil {
 			m.config.Logger.Debug("rollback failed", "error", err)
 		}
-		m.unfence(context.WithoutCancel(ctx), x)
+		x.locks.RemoveFences(context.WithoutCancel(ctx))
 	}
 	if x.epoch != 0 {
 		// The commit may have succeeded if its outcome was ambiguous.
@@ -298,7 +298,7 @@ func (m *Manager) runOnce(
 		switch {
 		case err == nil || !txn.IsRetryable(err):
 			return err
-		case len(x.fenced) > 0:
+		case x.locks.HasFences():
 			return &againError{err} // the fences are removed after the rollback
 		}
 		// End x before the KV transaction restarts, because everything after the restart belongs to the next attempt.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -53,11 +54,11 @@ func (x *Transaction) WithDraft(t *Table, bind func() error) error {
 // must be locked first, unless the change is compatible with them, as a step of an online schema change is.
 // Write locks a view by itself, and so does Drop.
 func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
-	return x.WriteInMode(ctx, AccessExclusive, d)
+	return x.WriteInMode(ctx, lock.AccessExclusive, d)
 }
 
 // WriteInMode is like Write, but locks a view in the given mode.
-func (x *Transaction) WriteInMode(ctx context.Context, mode TableMode, d Descriptor) error {
+func (x *Transaction) WriteInMode(ctx context.Context, mode lock.Mode, d Descriptor) error {
 	if err := x.lockView(ctx, mode, d); err != nil {
 		return err
 	}
@@ -79,7 +80,7 @@ func (x *Transaction) WriteKeepingFence(ctx context.Context, d Descriptor) error
 		return err
 	}
 	h.Version = x.nextVersion(old)
-	return x.store(ctx, d, old, x.foreignFence(old))
+	return x.store(ctx, d, old, x.locks.Foreign(old.Head().Fence))
 }
 
 // nextVersion returns the version with which x commits a descriptor that it has acquired. One that a flashback has
@@ -91,17 +92,9 @@ func (x *Transaction) nextVersion(d Descriptor) Version {
 	return x.stored[d.Head().ID] + 1
 }
 
-// foreignFence returns d's fence if it belongs to another transaction, and nil otherwise.
-func (x *Transaction) foreignFence(d Descriptor) *Fence {
-	if f := d.Head().Fence; f != nil && !x.owns(f) {
-		return f
-	}
-	return nil
-}
-
 // Drop removes a descriptor and its name.
 func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
-	if err := x.lockView(ctx, AccessExclusive, d); err != nil {
+	if err := x.lockView(ctx, lock.AccessExclusive, d); err != nil {
 		return err
 	}
 	old, err := x.acquire(ctx, d)
@@ -246,7 +239,7 @@ func (x *Transaction) readWithLock(ctx context.Context, ids []ID, lock kvpb.Lock
 
 // store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
 // nil.
-func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence) error {
+func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *lock.Fence) error {
 	if t, ok := d.(*Table); ok { // Many kinds of statements can break these rules, and all of them end here.
 		if err := t.CheckExpiry(); err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog/extension"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -212,8 +213,8 @@ type Activity struct {
 	AdvisoryTransaction string         `json:"Claims,omitempty"`
 	Advisory            []AdvisoryLock `json:",omitempty"`
 	// Tables are the table locks that the session holds, and Wanted is the one that it requested last.
-	Tables []TableUse `json:",omitempty"`
-	Wanted TableUse
+	Tables []lock.Request `json:",omitempty"`
+	Wanted lock.Request
 	TLS    *TLSInfo `json:",omitempty"` // nil if the connection is not encrypted
 	// Progress is nil unless the session is running a command that reports its progress.
 	Progress *Progress `json:",omitempty"`

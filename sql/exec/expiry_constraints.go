@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -234,7 +235,7 @@ func errUnsettledReference(t *catalog.Table) error {
 
 // lockTableAndDelete is delete for a table that the statement may have locked only for reading.
 func (x *expiredRows) lockTableAndDelete(ctx context.Context, rowKeys [][]byte) error {
-	t, err := x.rt.env.Members.Lock(ctx, catalog.TableUse{ID: x.table.ID, Mode: catalog.RowExclusive})
+	t, err := x.rt.env.Members.Lock(ctx, catalog.TableUse{ID: x.table.ID, Mode: lock.RowExclusive})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -68,7 +69,7 @@ func (m *KeyMapper) toPartition(ctx context.Context, r catalog.TableResolver, id
 type rowShareResolver struct{ members MemberPlanner }
 
 func (r rowShareResolver) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
-	return r.members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowShare})
+	return r.members.Lock(ctx, catalog.TableUse{ID: id, Mode: lock.RowShare})
 }
 
 // lockReferencedRows locks the rows to which some values of the referencing columns refer. It returns the values for
@@ -157,7 +158,7 @@ func (k *keyChecks) propagateToPartitions(
 			leaves = append(leaves, pending[0])
 		}
 		for _, id := range t.Children {
-			child, err := k.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+			child, err := k.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: lock.RowExclusive})
 			if err != nil {
 				return err
 			}

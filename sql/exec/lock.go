@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -330,7 +331,7 @@ func (t *lockedTable) lockerFor(ctx context.Context, rowKeys [][]byte) (*rowLock
 	for n < len(rowKeys) && tableOf(rowKeys[n]) == id {
 		n++
 	}
-	member, err := t.locker.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowShare})
+	member, err := t.locker.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: lock.RowShare})
 	if err != nil {
 		return nil, 0, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -281,7 +282,7 @@ func (r *router) keyOf(ctx context.Context, id, parent catalog.ID) (k *partition
 	}
 	t := r.table.Named()
 	if id != t.ID {
-		t, err = r.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+		t, err = r.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: lock.RowExclusive})
 		if err == nil && !slices.Contains(t.Parents, parent) {
 			err = pgerror.Newf(pgerror.SerializationFailure, "partition %q was detached concurrently", t.Name)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -259,7 +260,7 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 		}
 		// The referenced table stores a copy of the key. Only its writers care whether the key is deferred, so the lock
 		// need not block its readers.
-		return a.changeOther(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(o *catalog.Table) {
+		return a.changeOther(ctx, lock.ShareRowExclusive, f.ReferencedTable, func(o *catalog.Table) {
 			change(o.ReferencedBy, f.OID)
 		})
 	}
@@ -274,7 +275,7 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 // enough to check the rows of any later snapshot.
 func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) error {
 	if _, err := env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{
-		{ID: id, Mode: catalog.RowShare},
+		{ID: id, Mode: lock.RowShare},
 	}); err != nil {
 		return err
 	}
@@ -293,7 +294,7 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	}
 	if t.Expiry() != nil && !env.tx.canUseSeparateTxns(t) { // The statement's own transaction deletes the expired rows.
 		if _, err := env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{
-			{ID: id, Mode: catalog.RowExclusive},
+			{ID: id, Mode: lock.RowExclusive},
 		}); err != nil {
 			return err
 		}
@@ -324,7 +325,7 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 		err = a.validate(ctx, false)
 	default:
 		// The check must see both the transaction's own writes and the current rows, which requires blocking writers.
-		if err = env.catalog.LockForSchemaChange(ctx, catalog.Share, t); err == nil {
+		if err = env.catalog.LockForSchemaChange(ctx, lock.Share, t); err == nil {
 			err = a.validate(ctx, false)
 		}
 	}
@@ -358,7 +359,7 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 // changeOther locks a parent, or the table at the other end of a foreign key, and changes it. That table is stored at
 // the end of the statement.
 func (c *tableChange) changeOther(
-	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
+	ctx context.Context, mode lock.Mode, id catalog.ID, change func(*catalog.Table),
 ) error {
 	if c.referenced[id] == nil {
 		t, err := c.env.catalog.TableByID(ctx, id)

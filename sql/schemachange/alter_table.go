@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -136,7 +137,7 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	if k := commands[0].Kind; k == parser.AttachPartition || k == parser.DetachPartition || k == parser.FinalizeDetach {
 		return env.alterPartitions(ctx, t, &commands[0])
 	}
-	if alterMode(commands) == catalog.ShareUpdateExclusive {
+	if alterMode(commands) == lock.ShareUpdateExclusive {
 		return env.alterFamilyOnline(ctx, t, s.Table.Only, commands)
 	}
 

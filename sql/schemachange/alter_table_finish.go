@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -362,7 +363,7 @@ func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Tabl
 		return nil, err
 	}
 	if a.online {
-		_, err = a.env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}})
+		_, err = a.env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{{ID: id, Mode: lock.RowShare}})
 	} else {
 		err = a.env.catalog.Lock(ctx, t)
 	}

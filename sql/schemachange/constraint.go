@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -276,7 +277,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	if err := env.auth.rights.RequireColumns(t, catalog.MayReference, nil); err != nil {
 		return nil, err
 	}
-	n, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	n, err := env.objects.lockTableIn(ctx, lock.ShareRowExclusive, t)
 	if err != nil {
 		return nil, err
 	}

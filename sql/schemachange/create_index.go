@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -55,7 +56,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return env.createIndexOnline(ctx, s, t)
 	}
 	// Build the index in the statement's transaction, under a lock that blocks writers.
-	n, err := env.objects.lockTableIn(ctx, catalog.Share, t)
+	n, err := env.objects.lockTableIn(ctx, lock.Share, t)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -29,7 +30,7 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	if err := cmp.Or(env.auth.rights.Require(r, catalog.MayTrigger), checkTriggerForm(s, &g)); err != nil {
 		return err
 	}
-	if r, err = env.objects.lockForTriggers(ctx, catalog.ShareRowExclusive, r); err != nil {
+	if r, err = env.objects.lockForTriggers(ctx, lock.ShareRowExclusive, r); err != nil {
 		return err
 	}
 	t := catalog.TriggerTable(r)
@@ -43,7 +44,7 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 		}
 	}
 	catalog.TriggersOf(r).Put(g)
-	if err := env.catalog.WriteInMode(ctx, catalog.ShareRowExclusive, r); err != nil {
+	if err := env.catalog.WriteInMode(ctx, lock.ShareRowExclusive, r); err != nil {
 		return err
 	}
 	return env.triggerPartitions(ctx, t, g, s.Replace)

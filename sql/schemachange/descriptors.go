@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -141,13 +142,13 @@ func (ds *descriptors) describeDefaults(p catalog.DefaultPrivileges) string {
 
 // lockTable locks a table in AccessExclusive mode and returns a clone to change.
 func (ds *descriptors) lockTable(ctx context.Context, t *catalog.Table) (*catalog.Table, error) {
-	return ds.lockTableIn(ctx, catalog.AccessExclusive, t)
+	return ds.lockTableIn(ctx, lock.AccessExclusive, t)
 }
 
 // lockTableIn is like lockTable in a given mode. A mode below AccessExclusive lets readers continue with the previous
 // version, so the change must leave everything in place that they may read.
 func (ds *descriptors) lockTableIn(
-	ctx context.Context, mode catalog.TableMode, t *catalog.Table,
+	ctx context.Context, mode lock.Mode, t *catalog.Table,
 ) (*catalog.Table, error) {
 	if err := ds.catalog.LockForSchemaChange(ctx, mode, t); err != nil {
 		return nil, err
@@ -166,7 +167,7 @@ func (ds *descriptors) cloneTable(ctx context.Context, id catalog.ID) (*catalog.
 
 // edit locks a table, changes a clone of it and stores that.
 func (ds *descriptors) edit(
-	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table) error,
+	ctx context.Context, mode lock.Mode, id catalog.ID, change func(*catalog.Table) error,
 ) error {
 	t, err := ds.catalog.Unlocked().TableByID(ctx, id)
 	if err == nil {
@@ -270,7 +271,7 @@ func (ds *descriptors) moveReferences(
 		if err != nil {
 			return err
 		}
-		other, err := ds.lockTableIn(ctx, catalog.ShareRowExclusive, r)
+		other, err := ds.lockTableIn(ctx, lock.ShareRowExclusive, r)
 		if err != nil {
 			return err
 		}
@@ -295,7 +296,7 @@ func (ds *descriptors) setOwnedSequence(
 	if err != nil || !ok || t.Column(column) == nil || t.Column(column).OwnedSequence != from {
 		return err
 	}
-	n, err := ds.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	n, err := ds.lockTableIn(ctx, lock.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}

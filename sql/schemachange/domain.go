@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/incremental"
@@ -274,7 +275,7 @@ func (env *Env) checkDomainColumns(
 				return err
 			}
 			separate := env.tx.canUseSeparateTxns(r)
-			table, err := env.objects.lockTableIn(ctx, catalog.Share, r)
+			table, err := env.objects.lockTableIn(ctx, lock.Share, r)
 			if err == nil {
 				err = env.deleteExpired(ctx, table)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -144,7 +145,7 @@ func (env *Env) planFlashback(ctx context.Context, r *FlashbackRequest) (*flashb
 	if err != nil {
 		return nil, err
 	}
-	for held := map[catalog.ID]catalog.TableMode{}; ; {
+	for held := map[catalog.ID]lock.Mode{}; ; {
 		f := &flashback{
 			FlashbackRequest: r, env: env, past: past, scope: map[catalog.ID]bool{}, keepsName: map[catalog.ID]bool{},
 			regainedKeys: map[catalog.ID][]catalog.ForeignKey{}, lostKeys: map[catalog.ID]bool{},
@@ -189,11 +190,11 @@ func (f *flashback) readPresent(ctx context.Context) (err error) {
 }
 
 // lockModes returns the locks that the plan needs. A table can still be read if only its rows change.
-func (f *flashback) lockModes(ctx context.Context) (map[catalog.ID]catalog.TableMode, error) {
-	modes := map[catalog.ID]catalog.TableMode{}
+func (f *flashback) lockModes(ctx context.Context) (map[catalog.ID]lock.Mode, error) {
+	modes := map[catalog.ID]lock.Mode{}
 	for _, k := range f.crossingKeys() {
 		for _, id := range append(f.target.family(k.ReferencedTable), k.Table) {
-			modes[id] = catalog.ShareRowExclusive
+			modes[id] = lock.ShareRowExclusive
 		}
 	}
 	rebounded, err := f.reboundedPartitions(ctx)
@@ -201,30 +202,30 @@ func (f *flashback) lockModes(ctx context.Context) (map[catalog.ID]catalog.Table
 		t, isTable := d.(*catalog.Table)
 		switch now := f.present.Get(id); {
 		case now == nil || now.Kind() == catalog.SequenceKind:
-			modes[id] = catalog.ShareRowExclusive
+			modes[id] = lock.ShareRowExclusive
 		case !catalog.HasRowType(now):
 		case !isTable || f.redefines(id) || len(f.copiedIndexes(t)) > 0:
-			modes[id] = catalog.AccessExclusive
+			modes[id] = lock.AccessExclusive
 		case f.scope[id]:
-			modes[id] = catalog.Exclusive
+			modes[id] = lock.Exclusive
 		default:
-			modes[id] = catalog.ShareRowExclusive
+			modes[id] = lock.ShareRowExclusive
 		}
 	}
 	for _, t := range rebounded {
-		modes[t.ID] = catalog.AccessExclusive
+		modes[t.ID] = lock.AccessExclusive
 	}
 	return modes, err
 }
 
 // lock takes the locks of the plan that are not held yet, adds them to held, and reports whether there were any.
-func (f *flashback) lock(ctx context.Context, held map[catalog.ID]catalog.TableMode) (more bool, _ error) {
+func (f *flashback) lock(ctx context.Context, held map[catalog.ID]lock.Mode) (more bool, _ error) {
 	modes, err := f.lockModes(ctx)
 	if err != nil {
 		return false, err
 	}
 	var dropped []catalog.ID
-	wanted := map[catalog.TableMode][]catalog.Relation{}
+	wanted := map[lock.Mode][]catalog.Relation{}
 	for _, id := range slices.Sorted(maps.Keys(modes)) {
 		if held[id] >= modes[id] {
 			continue

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/incremental"
@@ -159,7 +160,7 @@ func (env *Env) rebuildIncremental(ctx context.Context, view *catalog.Table, pop
 	for i, t := range tables {
 		relations[i] = t
 	}
-	if err := env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, relations...); err != nil {
+	if err := env.catalog.LockForSchemaChange(ctx, lock.ShareRowExclusive, relations...); err != nil {
 		return err
 	}
 	for _, t := range tables {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/partition"
@@ -51,7 +52,7 @@ func (c *tableChange) startFrom(ctx context.Context, s *parser.CreateTable) erro
 		return invalidObject("cannot create partitioned table as inheritance child")
 	}
 	for _, name := range s.Inherits {
-		parent, err := c.lockParent(ctx, name, catalog.ShareRowExclusive)
+		parent, err := c.lockParent(ctx, name, lock.ShareRowExclusive)
 		switch {
 		case err != nil:
 			return err
@@ -69,7 +70,7 @@ func (c *tableChange) startFrom(ctx context.Context, s *parser.CreateTable) erro
 
 // lockParent returns the statement's clone of the table that is to become a parent.
 func (c *tableChange) lockParent(
-	ctx context.Context, name parser.TableName, mode catalog.TableMode,
+	ctx context.Context, name parser.TableName, mode lock.Mode,
 ) (*catalog.Table, error) {
 	r, err := c.env.findRelation(ctx, name, false)
 	if err != nil {
@@ -341,7 +342,7 @@ func (a *alteration) addParent(ctx context.Context, name parser.TableName) error
 	case t.IsPartitioned():
 		return wrongObject("cannot change inheritance of partitioned table")
 	}
-	parent, err := a.lockParent(ctx, name, catalog.ShareRowExclusive)
+	parent, err := a.lockParent(ctx, name, lock.ShareRowExclusive)
 	switch {
 	case err != nil:
 		return err
@@ -483,7 +484,7 @@ func (a *alteration) dropParent(ctx context.Context, name parser.TableName) erro
 	if err != nil {
 		return err
 	}
-	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
+	return a.changeOther(ctx, lock.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
 		Disown(parent, a.table, authors)
 	})
 }

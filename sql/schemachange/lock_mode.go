@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 )
 
@@ -15,7 +16,7 @@ import (
 // before the statement resolves the names, which could otherwise deadlock with such a change (see
 // catalog.Transaction.QueueForChange).
 func (env *Env) queue(ctx context.Context, statement parser.Node) error {
-	in := func(mode catalog.TableMode, related bool, tables ...parser.TableName) error {
+	in := func(mode lock.Mode, related bool, tables ...parser.TableName) error {
 		names := make([]catalog.Name, len(tables))
 		for i, t := range tables {
 			names[i] = nameOf(t)
@@ -25,52 +26,52 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 	switch s := statement.(type) {
 	case *parser.CreateTable:
 		if s.PartitionOf != nil {
-			if err := in(catalog.AccessExclusive, false, *s.PartitionOf); err != nil {
+			if err := in(lock.AccessExclusive, false, *s.PartitionOf); err != nil {
 				return err
 			}
 		}
-		if err := in(catalog.ShareRowExclusive, false, s.Inherits...); err != nil {
+		if err := in(lock.ShareRowExclusive, false, s.Inherits...); err != nil {
 			return err
 		}
-		return in(catalog.ShareRowExclusive, false, referencedTables(s.Constraints, s.Columns)...)
+		return in(lock.ShareRowExclusive, false, referencedTables(s.Constraints, s.Columns)...)
 	case *parser.CreateIndex:
 		if s.Concurrently {
-			return in(catalog.ShareUpdateExclusive, false, s.Table)
+			return in(lock.ShareUpdateExclusive, false, s.Table)
 		}
-		return in(catalog.Share, false, s.Table)
+		return in(lock.Share, false, s.Table)
 	case *parser.Reindex:
 		if isRelationKind(s.Kind) {
 			return in(reindexMode(s), false, s.Name)
 		}
 	case *parser.Cluster:
 		if s.Table != nil { // it moves no rows, so it need not exclude readers or writers
-			return in(catalog.ShareUpdateExclusive, false, *s.Table)
+			return in(lock.ShareUpdateExclusive, false, *s.Table)
 		}
 	case *parser.CreateStatistics:
-		return in(catalog.ShareUpdateExclusive, false, s.Table)
+		return in(lock.ShareUpdateExclusive, false, s.Table)
 	case *parser.Comment:
 		if isRelationKind(s.Kind) && s.Kind != parser.ObjectIndex {
-			return in(catalog.ShareUpdateExclusive, false, s.Name)
+			return in(lock.ShareUpdateExclusive, false, s.Name)
 		}
 	case *parser.CreateTrigger:
-		return in(catalog.ShareRowExclusive, false, s.Table)
+		return in(lock.ShareRowExclusive, false, s.Table)
 	case *parser.CreateRule:
-		return in(catalog.AccessExclusive, false, s.Table)
+		return in(lock.AccessExclusive, false, s.Table)
 	case *parser.CreatePolicy:
-		return in(catalog.AccessExclusive, false, s.Table)
+		return in(lock.AccessExclusive, false, s.Table)
 	case *parser.AlterPolicy:
-		return in(catalog.AccessExclusive, false, s.Table)
+		return in(lock.AccessExclusive, false, s.Table)
 	case *parser.RefreshView:
 		return in(refreshMode(s), false, s.Name)
 	case *parser.Drop:
 		if s.Concurrently {
-			return in(catalog.ShareUpdateExclusive, false, s.Names()...)
+			return in(lock.ShareUpdateExclusive, false, s.Names()...)
 		}
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, s.Kind == parser.ObjectTable, s.Names()...)
+			return in(lock.AccessExclusive, s.Kind == parser.ObjectTable, s.Names()...)
 		}
 	case *parser.Truncate:
-		return in(catalog.AccessExclusive, s.Cascade, s.Tables...)
+		return in(lock.AccessExclusive, s.Cascade, s.Tables...)
 	case *parser.AlterTable:
 		if err := in(alterMode(s.Commands), false, s.Table); err != nil {
 			return err
@@ -88,17 +89,17 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 				columns = append(columns, c.Column)
 			}
 		}
-		return in(catalog.ShareRowExclusive, false, referencedTables(constraints, columns)...)
+		return in(lock.ShareRowExclusive, false, referencedTables(constraints, columns)...)
 	case *parser.Rename:
 		if s.Kind == parser.ObjectIndex {
-			return in(catalog.ShareRowExclusive, false, s.Name)
+			return in(lock.ShareRowExclusive, false, s.Name)
 		}
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, false, s.Name)
+			return in(lock.AccessExclusive, false, s.Name)
 		}
 	case *parser.SetSchema:
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, false, s.Name)
+			return in(lock.AccessExclusive, false, s.Name)
 		}
 	}
 	return nil
@@ -138,7 +139,7 @@ func (env *Env) lockFiringRun(ctx context.Context, s *parser.AlterTable) error {
 	if len(names) < 2 {
 		return nil
 	}
-	if err := env.catalog.QueueForChange(ctx, catalog.ShareRowExclusive, false, names...); err != nil {
+	if err := env.catalog.QueueForChange(ctx, lock.ShareRowExclusive, false, names...); err != nil {
 		return err
 	}
 	var tables []catalog.Relation
@@ -147,7 +148,7 @@ func (env *Env) lockFiringRun(ctx context.Context, s *parser.AlterTable) error {
 			tables = append(tables, t)
 		}
 	}
-	return env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, tables...)
+	return env.catalog.LockForSchemaChange(ctx, lock.ShareRowExclusive, tables...)
 }
 
 // ownTable returns the table of a name without locking it, or nil unless it exists and the user owns it. It drops
@@ -185,39 +186,39 @@ func referencedTables(
 }
 
 // alterMode returns the strongest mode that the subcommands of ALTER TABLE need.
-func alterMode(commands []parser.AlterCommand) catalog.TableMode {
-	mode := catalog.ShareUpdateExclusive
+func alterMode(commands []parser.AlterCommand) lock.Mode {
+	mode := lock.ShareUpdateExclusive
 	for _, c := range commands {
 		switch _, setsFiring := firings[c.Kind]; {
 		case changesExpiry(&c), changesTenant(&c), declares(&c),
 			slices.ContainsFunc(inheritedOptions(&c), isAuditOption):
-			return catalog.AccessExclusive
+			return lock.AccessExclusive
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
 		case c.Kind == parser.SetColumnOptions, c.Kind == parser.ResetColumnOptions:
 		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions, c.Kind == parser.ClusterOn:
 		case c.Concurrently, c.Kind == parser.FinalizeDetach:
 		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey, setsFiring,
 			c.Kind == parser.AttachPartition:
-			mode = catalog.ShareRowExclusive
+			mode = lock.ShareRowExclusive
 		default:
-			return catalog.AccessExclusive
+			return lock.AccessExclusive
 		}
 	}
 	return mode
 }
 
-func refreshMode(s *parser.RefreshView) catalog.TableMode {
+func refreshMode(s *parser.RefreshView) lock.Mode {
 	if s.Concurrently {
-		return catalog.Exclusive
+		return lock.Exclusive
 	}
-	return catalog.AccessExclusive
+	return lock.AccessExclusive
 }
 
 // reindexMode returns the lock mode of REINDEX. PostgreSQL locks the table in Share mode and the index in
 // AccessExclusive mode, which blocks every query for which the planner considers the index.
-func reindexMode(s *parser.Reindex) catalog.TableMode {
+func reindexMode(s *parser.Reindex) lock.Mode {
 	if s.Concurrently {
-		return catalog.ShareUpdateExclusive
+		return lock.ShareUpdateExclusive
 	}
-	return catalog.AccessExclusive
+	return lock.AccessExclusive
 }

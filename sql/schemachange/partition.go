@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -147,7 +148,7 @@ func checkPartitionType(strategy catalog.PartitionStrategy, t *types.T) error {
 
 // startPartition makes a new table a partition, with the columns, check constraints and indexes of its parent.
 func (c *tableChange) startPartition(ctx context.Context, s *parser.CreateTable) error {
-	parent, err := c.lockParent(ctx, *s.PartitionOf, catalog.AccessExclusive)
+	parent, err := c.lockParent(ctx, *s.PartitionOf, lock.AccessExclusive)
 	if err != nil {
 		return err
 	}
@@ -286,7 +287,7 @@ func (env *Env) alterPartitions(ctx context.Context, t *catalog.Table, c *parser
 	if c.Kind != parser.AttachPartition {
 		return env.detachPartition(ctx, t, c)
 	}
-	parent, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	parent, err := env.objects.lockTableIn(ctx, lock.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}

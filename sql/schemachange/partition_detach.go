@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -91,7 +92,7 @@ func (env *Env) beginDetach(ctx context.Context, parent, child *catalog.Table) e
 			env.objects.schemaName(parent.Schema), parent.Name).
 			WithHint("Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.")
 	}
-	unlocked := env.catalog.MarkLocks()
+	unlocked := env.catalog.Locker().Savepoint()
 	if err := env.awaitReferencingWriters(ctx, child); err != nil {
 		return err
 	}
@@ -127,7 +128,7 @@ func (env *Env) awaitReferencingWriters(ctx context.Context, t *catalog.Table) e
 		}
 		family, err := catalog.Family(ctx, env.catalog.Unlocked(), root)
 		for i := 0; i < len(family) && err == nil; i++ {
-			err = env.catalog.LockTable(ctx, catalog.TableUse{ID: family[i].ID, Mode: catalog.Share})
+			err = env.catalog.LockTable(ctx, catalog.TableUse{ID: family[i].ID, Mode: lock.Share})
 		}
 		if err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
@@ -43,13 +44,13 @@ func (ds *descriptors) editForeignKey(
 		change(keyWithOID(*keys, f.OID))
 		return nil
 	}
-	err := ds.edit(ctx, catalog.ShareRowExclusive, f.Table, func(t *catalog.Table) error {
+	err := ds.edit(ctx, lock.ShareRowExclusive, f.Table, func(t *catalog.Table) error {
 		return edit(&t.ForeignKeys)
 	})
 	if err != nil {
 		return err
 	}
-	return ds.edit(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(t *catalog.Table) error {
+	return ds.edit(ctx, lock.ShareRowExclusive, f.ReferencedTable, func(t *catalog.Table) error {
 		return edit(&t.ReferencedBy)
 	})
 }
@@ -286,7 +287,7 @@ func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f 
 		if referencing.IsPartitioned() {
 			continue
 		}
-		if referencing, err = env.objects.lockTableIn(ctx, catalog.Share, referencing); err != nil {
+		if referencing, err = env.objects.lockTableIn(ctx, lock.Share, referencing); err != nil {
 			return err
 		}
 		if err := env.deleteExpired(ctx, referencing); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -132,7 +133,7 @@ func (env *Env) markIncomplete(ctx context.Context, id, oid catalog.ID) error {
 }
 
 func (ds *descriptors) editIndex(ctx context.Context, table, oid catalog.ID, change func(*catalog.Index)) error {
-	return ds.edit(ctx, catalog.Share, table, func(t *catalog.Table) error {
+	return ds.edit(ctx, lock.Share, table, func(t *catalog.Table) error {
 		ix := t.IndexWithOID(oid)
 		if ix == nil {
 			return ds.catalog.StaleDescriptorError(table)
@@ -149,7 +150,7 @@ func (env *Env) inheritIndex(
 ) error {
 	t, err := env.catalog.TableByID(ctx, id)
 	if err == nil {
-		t, err = env.objects.lockTableIn(ctx, catalog.Share, t)
+		t, err = env.objects.lockTableIn(ctx, lock.Share, t)
 	}
 	if err != nil {
 		return err

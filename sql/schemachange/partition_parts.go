@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -147,7 +148,7 @@ func (env *Env) inheritTrigger(
 		return nil
 	}
 	var child *catalog.Table
-	err := env.objects.edit(ctx, catalog.ShareRowExclusive, id, func(t *catalog.Table) (err error) {
+	err := env.objects.edit(ctx, lock.ShareRowExclusive, id, func(t *catalog.Table) (err error) {
 		if err := env.auth.rights.Require(t, catalog.MayTrigger); err != nil {
 			return err
 		}
@@ -183,7 +184,7 @@ func (ds *descriptors) editTriggerCopies(
 			continue
 		}
 		g := child.Triggers[at]
-		err = ds.edit(ctx, catalog.AccessExclusive, child.ID, func(t *catalog.Table) error { return change(t, g) })
+		err = ds.edit(ctx, lock.AccessExclusive, child.ID, func(t *catalog.Table) error { return change(t, g) })
 		if err == nil {
 			err = ds.editTriggerCopies(ctx, child, g.OID, change)
 		}
@@ -220,7 +221,7 @@ func (a *alteration) passOnFiring(c *parser.AlterCommand) {
 
 // removeTriggerCopy removes a trigger that a table has got from its former parent, together with its own copies.
 func (ds *descriptors) removeTriggerCopy(ctx context.Context, table, trigger catalog.ID) error {
-	return ds.edit(ctx, catalog.AccessExclusive, table, func(t *catalog.Table) error {
+	return ds.edit(ctx, lock.AccessExclusive, table, func(t *catalog.Table) error {
 		t.Triggers.Remove(trigger)
 		return ds.editTriggerCopies(ctx, t, trigger, func(partition *catalog.Table, copied catalog.Trigger) error {
 			partition.Triggers.Remove(copied.OID)

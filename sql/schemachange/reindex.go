@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/system/pgcatalog"
@@ -102,7 +103,7 @@ func (env *Env) rebuildTargets(ctx context.Context, s *parser.Reindex, targets [
 
 // awaitTable waits for other changes of a table and keeps later ones out. It reports whether the table still exists.
 func (env *Env) awaitTable(ctx context.Context, id catalog.ID) (bool, error) {
-	if err := env.catalog.LockTable(ctx, catalog.TableUse{ID: id, Mode: catalog.ShareUpdateExclusive}); err != nil {
+	if err := env.catalog.LockTable(ctx, catalog.TableUse{ID: id, Mode: lock.ShareUpdateExclusive}); err != nil {
 		return false, err
 	}
 	r, err := env.catalog.RelationByID(ctx, id)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -91,7 +92,7 @@ func (r *removal) edit(ctx context.Context, id catalog.ID, change func(*catalog.
 		change(r.altered.table)
 		return nil
 	}
-	return r.env.objects.edit(ctx, catalog.AccessExclusive, id, func(t *catalog.Table) error {
+	return r.env.objects.edit(ctx, lock.AccessExclusive, id, func(t *catalog.Table) error {
 		change(t)
 		return nil
 	})

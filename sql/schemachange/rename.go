@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -43,7 +44,7 @@ func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.In
 	if env.catalog.NameTaken(t.Schema, name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", name)
 	}
-	n, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	n, err := env.objects.lockTableIn(ctx, lock.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}
@@ -189,7 +190,7 @@ func (env *Env) renameReferencedKey(ctx context.Context, n *catalog.Table, f cat
 		if err != nil {
 			return err
 		}
-		if other, err = env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, r); err != nil {
+		if other, err = env.objects.lockTableIn(ctx, lock.ShareRowExclusive, r); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 )
 
@@ -40,7 +41,7 @@ func (env *Env) RestoreForeignKey(ctx context.Context, database string, f catalo
 	}); err != nil {
 		return err
 	}
-	return env.objects.edit(ctx, catalog.ShareRowExclusive, t.ID, func(t *catalog.Table) error {
+	return env.objects.edit(ctx, lock.ShareRowExclusive, t.ID, func(t *catalog.Table) error {
 		added := foreignKeyNamed(t, f.Name)
 		added.Comment, added.Firing = f.Comment, f.Firing
 		return nil

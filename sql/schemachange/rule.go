@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -40,7 +41,7 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "relation %q cannot have rules", r.Head().Name).
 			WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 	}
-	return env.objects.lockForTriggers(ctx, catalog.AccessExclusive, r)
+	return env.objects.lockForTriggers(ctx, lock.AccessExclusive, r)
 }
 
 // createRule runs CREATE RULE.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -285,7 +286,7 @@ func (env *Env) alterSequence(ctx context.Context, s *parser.AlterSequence) erro
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
 	}
-	if err := env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, q); err != nil {
+	if err := env.catalog.LockForSchemaChange(ctx, lock.ShareRowExclusive, q); err != nil {
 		return err
 	}
 	if r, err = env.catalog.RelationByID(ctx, q.ID); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -20,7 +21,7 @@ func undefinedTrigger(r catalog.Descriptor, name string) error {
 
 // lockForTriggers locks a table, and returns a clone of it or of a view, whose triggers the caller can change.
 func (ds *descriptors) lockForTriggers(
-	ctx context.Context, mode catalog.TableMode, r catalog.Relation,
+	ctx context.Context, mode lock.Mode, r catalog.Relation,
 ) (catalog.Relation, error) {
 	if t, ok := r.(*catalog.Table); ok {
 		return ds.lockTableIn(ctx, mode, t)
@@ -65,7 +66,7 @@ func (env *Env) renameTrigger(ctx context.Context, o object, s *parser.Rename) (
 	if kind := kindOf(r); kind != parser.ObjectTable && kind != parser.ObjectView {
 		return cannotHaveTriggers(r)
 	}
-	if r, err = env.objects.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
+	if r, err = env.objects.lockForTriggers(ctx, lock.AccessExclusive, r); err != nil {
 		return err
 	}
 	triggers := catalog.TriggersOf(r)

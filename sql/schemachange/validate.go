@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -77,7 +78,7 @@ func (env *Env) checkForeignKey(
 	if referenced.IsPartitioned() {
 		family, err := catalog.Family(ctx, env.catalog, referenced)
 		for i := 1; err == nil && i < len(family); i++ {
-			err = env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, family[i])
+			err = env.catalog.LockForSchemaChange(ctx, lock.ShareRowExclusive, family[i])
 			// If the key leads back to t's own hierarchy, the statement may just have built the referenced index.
 			separate = separate && family[i].ID != t.ID && env.tx.canUseSeparateTxns(family[i])
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -37,7 +38,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	v.Schema, v.Database, v.Name, v.Owner = schema.ID, env.catalog.CurrentDatabase().ID, s.Name.Name, env.auth.user
 	name := catalog.Name{Schema: schema.Name, Object: s.Name.Name}
 	if s.Replace {
-		if err := env.catalog.QueueForChange(ctx, catalog.AccessExclusive, false, name); err != nil {
+		if err := env.catalog.QueueForChange(ctx, lock.AccessExclusive, false, name); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -45,7 +46,7 @@ func (v *Service) vacuumTable(
 ) error {
 	s, end := session.BeginMaintenance()
 	defer end()
-	before := s.Transaction().MarkLocks()
+	before := s.Transaction().Locker().Savepoint()
 	locked, err := lockForMaintenance(ctx, s, n, r)
 	if err == nil && locked && (n.Analyze || n.AlsoAnalyze) {
 		err = v.analyzeTable(ctx, s, r, automatic)
@@ -103,7 +104,7 @@ func lockForMaintenance(ctx context.Context, s feature.Session, n *parser.Vacuum
 			return false, nil
 		}
 	} else if err := x.LockTable(ctx,
-		catalog.TableUse{ID: r.Table.ID, Mode: catalog.ShareUpdateExclusive}); err != nil {
+		catalog.TableUse{ID: r.Table.ID, Mode: lock.ShareUpdateExclusive}); err != nil {
 		return false, err
 	}
 	now, err := x.RelationByID(ctx, r.Table.ID)
@@ -244,8 +245,8 @@ func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *an
 			return err
 		}
 	}
-	held, _ := x.Locks()
-	if !slices.ContainsFunc(held, func(u catalog.TableUse) bool { return x.HasSchemaLock(u.ID) }) &&
+	held, _ := x.Locker().Status()
+	if !slices.ContainsFunc(held, func(r lock.Request) bool { return x.HasSchemaLock(catalog.ID(r.ID)) }) &&
 		!x.HasSchemaLock(r.Table.ID) {
 		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
 		// count toward the next automatic one. A transaction that has truncated any table cannot do that, because it

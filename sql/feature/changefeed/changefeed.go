@@ -173,7 +173,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}
 	schema, err := s.node.Changes.Load(ctx, r.scope(), r.Start)
 	if err == nil {
-		err = cmp.Or(r.checkTables(schema), schema.Fence(ctx))
+		err = cmp.Or(r.checkTables(schema), schema.PushWriters(ctx))
 	}
 	if err != nil {
 		return 0, err

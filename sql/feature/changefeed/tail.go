@@ -25,7 +25,7 @@ func (s *Service) tail(ctx context.Context, r *Request, deliver func(context.Con
 	}
 	out := s.newOutput(r, &resultSink{deliver: deliver})
 	out.use(schema)
-	err = cmp.Or(r.checkTables(schema), schema.Fence(ctx), out.describe(ctx, schema.Tables, r.Start))
+	err = cmp.Or(r.checkTables(schema), schema.PushWriters(ctx), out.describe(ctx, schema.Tables, r.Start))
 	for _, span := range schema.Spans() {
 		for e := (txn.Export{Span: span, Until: r.Start}); r.InitialScan && err == nil && !e.Done(); {
 			err = schema.Scan(ctx, &e, out.rows(ctx))

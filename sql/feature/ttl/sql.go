@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -44,7 +45,7 @@ func (s *Service) deleteExpired(ctx context.Context, database string, table cata
 }
 
 func deleteAsOwner(ctx context.Context, s feature.JobSession, table catalog.ID, rowKeys [][]byte) (int, error) {
-	t, err := s.LockTable(ctx, catalog.TableUse{ID: table, Mode: catalog.RowExclusive})
+	t, err := s.LockTable(ctx, catalog.TableUse{ID: table, Mode: lock.RowExclusive})
 	if err != nil {
 		return 0, err
 	}

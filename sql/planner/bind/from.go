@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -434,7 +435,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	}
 	firstUse := len(b.uses)
 	if len(locks) > 0 {
-		if err := b.lockView(v, catalog.RowShare); err != nil {
+		if err := b.lockView(v, lock.RowShare); err != nil {
 			return nil, err
 		}
 	}

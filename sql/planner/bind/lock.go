@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -268,7 +269,7 @@ func (b *binder) lockUpdated(n *plan.Update) plan.Node {
 
 // lockView must precede the binding of a view's query, so that a statement does not hold the tables of a view while it
 // waits for that view.
-func (b *binder) lockView(v *catalog.View, mode catalog.TableMode) error {
+func (b *binder) lockView(v *catalog.View, mode lock.Mode) error {
 	if b.c.LockView == nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -202,7 +203,7 @@ func (v *targetView) bindFrom(
 			}
 		}
 	case *catalog.View:
-		if err := b.lockView(d, catalog.RowExclusive); err != nil {
+		if err := b.lockView(d, lock.RowExclusive); err != nil {
 			return nil, nil, err
 		}
 		if ends, err := b.endsAtView(s, d, tag); err != nil {

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -48,7 +49,7 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		b.changed = append(b.changed, d)
 		return &writeTarget{table: withDescendants(d, n.Only, tag), use: use}, nil
 	case *catalog.View:
-		if err := b.lockView(d, catalog.RowExclusive); err != nil {
+		if err := b.lockView(d, lock.RowExclusive); err != nil {
 			return nil, err
 		}
 		if ends, err := b.endsAtView(s, d, tag); err != nil {

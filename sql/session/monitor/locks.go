@@ -135,7 +135,7 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 		}
 		for _, t := range a.Tables {
 			rows = append(rows, catalog.Lock{
-				Type: "relation", Database: a.Database, Relation: t.ID, PID: a.PID, Mode: t.Mode.String(),
+				Type: "relation", Database: a.Database, Relation: catalog.ID(t.ID), PID: a.PID, Mode: t.Mode.String(),
 				Granted: true, WaitStart: NoTime,
 			})
 		}

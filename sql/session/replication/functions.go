@@ -162,7 +162,7 @@ func createLogicalSlot(ctx context.Context, s feature.Session, a []types.Datum) 
 func advanceSlot(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
 	now, err := s.Node().Changes.Present(ctx)
 	if err == nil {
-		err = SlotsOf(s.Node()).Fence(ctx, s.Transaction().CurrentDatabase().ID, now)
+		err = SlotsOf(s.Node()).PushWriters(ctx, s.Transaction().CurrentDatabase().ID, now)
 	}
 	if err != nil {
 		return nil, err

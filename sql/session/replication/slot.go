@@ -202,7 +202,7 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.Fence(ctx, slot.Database, at); err != nil {
+	if err := s.PushWriters(ctx, slot.Database, at); err != nil {
 		return nil, err
 	}
 	history, err := s.Timeline.Mark(ctx)
@@ -235,14 +235,14 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 	return s.newClaim(slot), nil
 }
 
-// Fence makes the open transactions that write to a database commit above a recent timestamp, so that a slot which is
-// positioned there does not miss them.
-func (s Slots) Fence(ctx context.Context, database catalog.ID, at hlc.Timestamp) error {
+// PushWriters makes the open transactions that write to a database commit above a recent timestamp, so that a slot
+// which is positioned there does not miss them.
+func (s Slots) PushWriters(ctx context.Context, database catalog.ID, at hlc.Timestamp) error {
 	schema, err := s.Source.Load(ctx, rowfeed.Scope{Database: database, Select: new(testDecoding).selectTables}, at)
 	if err != nil {
 		return err
 	}
-	return schema.Fence(ctx)
+	return schema.PushWriters(ctx)
 }
 
 func inUse(slot *Slot) error {

@@ -155,9 +155,9 @@ func (s *Schema) Spans() (spans []kvpb.Span) {
 	return spans
 }
 
-// Fence makes the transactions that are still open commit above s.At if they write any of the tables. A stream that
-// starts at s.At then contains every transaction that commits after Fence has returned.
-func (s *Schema) Fence(ctx context.Context) error {
+// PushWriters makes the transactions that are still open commit above s.At if they write any of the tables. A stream
+// that starts at s.At then contains every transaction that commits after PushWriters has returned.
+func (s *Schema) PushWriters(ctx context.Context) error {
 	config := &rangefeed.Config{DB: s.source.DB, Spans: s.Spans()}
 	return explain(rangefeed.At(config, s.At).Each(ctx, func(*kvpb.Change) error { return nil }))
 }
