@@ -555,3 +555,9 @@ func isIdempotent(b *kvpb.BatchRequest) bool {
 	}
 	return true
 }
+
+// InOneRange reports whether the range cache shows that one range has both keys.
+func (r *Router) InOneRange(first, last []byte) bool {
+	known := r.cache.lookup(first)
+	return known != nil && known.descriptor.Contains(last)
+}

@@ -124,9 +124,6 @@ func spanEnd(q *kvpb.Request) []byte {
 func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	last := len(b.Requests) - 1
 	if b.Requests[last].Kind == kvpb.EndTxn && last > 0 {
-		if response, err := r.commitLocal(ctx, b); response != nil || err != nil {
-			return response, err
-		}
 		return r.sendThenEnd(ctx, b, pauses)
 	}
 	if response, err := r.sendFirstParts(ctx, b, pauses); response != nil || err != nil {

@@ -42,7 +42,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 	defer batch.Close()
 	defer r.unlockSubsumed() // Unlock the right-hand replica if a merge fails halfway.
 	var results []proposalResult
-	onlyWrites, ingested := true, false
+	ingested := false
 	var special *Command
 	var change *raftpb.ConfChangeV2
 	before, beforeTerm, beforeFrozen := r.raftMu.applied.lease, r.raftMu.applied.term, r.raftMu.applied.frozen
@@ -69,7 +69,6 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		}
 		n++
 		r.raftMu.applied.index, r.raftMu.applied.term = e.GetIndex(), e.GetTerm()
-		onlyWrites = onlyWrites && c != nil && c.onlyWrites()
 		if c == nil {
 			if change != nil {
 				special = &Command{} // Raft proposed this entry itself to leave a joint configuration.
@@ -99,7 +98,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 			return 0, err
 		}
 	}
-	if err := r.recordApplied(batch, onlyWrites); err != nil {
+	if err := setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode()); err != nil {
 		return 0, err
 	}
 	r.store.Engines.NoteWritten(batch.Len())
@@ -145,21 +144,6 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		r.mu.Unlock()
 	}
 	return n, nil
-}
-
-// recordApplied adds the applied state to the batch that holds the entries' effects.
-//
-// That costs a second memtable search, at a different position for each range. A replica on the single-replica fast
-// path therefore defers it to the next journal checkpoint if the entries only write. After a crash it applies those
-// entries again, on top of their own and later effects. The final state is the same, because the entries only set and
-// delete keys. No reader sees an intermediate state: during the replay the replica has no lease, no closed timestamp
-// (see Closed) and no follower that could receive a snapshot.
-func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
-	r.raftMu.unrecorded = r.fastPath.active && onlyWrites
-	if r.raftMu.unrecorded {
-		return nil
-	}
-	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode())
 }
 
 func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {

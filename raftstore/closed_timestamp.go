@@ -234,7 +234,7 @@ func (r *Replica) Closed() hlc.Timestamp {
 		return hlc.Timestamp{}
 	}
 	if v.index < r.replayTo && r.isAlone() {
-		return hlc.Timestamp{} // The state engine may be ahead of the applied index; see recordApplied.
+		return hlc.Timestamp{} // The state engine may be ahead of the applied index; see journal.go.
 	}
 	if r.holds(&v.lease) {
 		return v.closed.Max(r.idleClosedTimestamp())

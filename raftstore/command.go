@@ -6,8 +6,3 @@ func (c *Command) changesDescriptor() bool { return c.Split != nil || c.Merge !=
 // endsBatch reports whether the command's effects must be committed to the state engine before the next command is
 // applied, because it changes the descriptor or inspects the state at its index.
 func (c *Command) endsBatch() bool { return c.changesDescriptor() || c.Check != 0 }
-
-// onlyWrites reports whether the command has no effect other than its Batch.
-func (c *Command) onlyWrites() bool {
-	return !c.endsBatch() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.SSTable == nil
-}

@@ -64,7 +64,7 @@ func (r *Replica) tickStalled() {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.mu.removed || r.mu.proposals.empty() || r.isAlone() || r.fastPath.active || !r.leaseHasEndedLocked() {
+	if r.mu.removed || r.mu.proposals.empty() || r.isAlone() || !r.leaseHasEndedLocked() {
 		return
 	}
 	if r.leads() {

@@ -56,9 +56,6 @@ func (r *Replica) tickRaftLocked() {
 	} else {
 		r.election.leaderlessTicks++
 	}
-	if r.fastPath.active {
-		return
-	}
 	if r.leads() {
 		r.mu.node.Tick()
 		if r.leasing.leadership.Ended() {
@@ -98,7 +95,7 @@ func (r *Replica) tickRaftLocked() {
 
 // campaignLocked starts an election, unless fortification or the store's restart wait forbids it.
 func (r *Replica) campaignLocked() {
-	if r.fastPath.active || r.fortificationHoldsLocked() || (r.store.inRestartWait() && !r.isAlone()) {
+	if r.fortificationHoldsLocked() || (r.store.inRestartWait() && !r.isAlone()) {
 		return
 	}
 	// An error means that the replica is already a candidate or the leader.

@@ -43,20 +43,6 @@ func DecodeMessage(b []byte) (m Message, rest []byte, err error) {
 	return m, rest, err
 }
 
-// appendTo appends the entry to a journal record, which is a sequence of length-delimited entries.
-func (e *journalEntry) appendTo(record []byte) []byte { return wire.AppendDelimited(record, e.Append) }
-
-// decodeJournalRecord calls visit for each entry of a journal record. The entries alias the record.
-func decodeJournalRecord(record []byte, visit func(journalEntry) error) (err error) {
-	for len(record) > 0 && err == nil {
-		var e journalEntry
-		if record, err = unmarshalDelimited(record, e.Unmarshal); err == nil {
-			err = visit(e)
-		}
-	}
-	return err
-}
-
 // unmarshalDelimited decodes the length-delimited message at the start of b and returns the rest of b.
 func unmarshalDelimited(b []byte, unmarshal func([]byte) error) (rest []byte, err error) {
 	content, n := protowire.ConsumeBytes(b)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
 )
@@ -77,7 +78,7 @@ func encodeFixture(fixture any) []byte {
 	case *Message:
 		return f.Encode(nil)
 	case *journalEntry:
-		return f.appendTo(nil)
+		return wire.AppendDelimited(nil, f.Append)
 	default:
 		return f.(interface{ Append([]byte) []byte }).Append(nil)
 	}

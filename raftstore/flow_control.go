@@ -333,7 +333,7 @@ func (r *Replica) truncate(to uint64) bool {
 	batch := r.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	_ = batch.Set(logKey(r.id, logTruncated), value, nil)
-	// Start at index 0 to include any entries left from before the single-replica fast path.
+	// Start at index 0 to include any entries that release 0.1.0 has left below its journal.
 	_ = batch.DeleteRange(logEntryKey(r.id, 0), logEntryKey(r.id, to+1), nil)
 	// No sync is needed, because a lost truncation is simply repeated. The batch keeps the marker and the deletion
 	// atomic.
@@ -406,10 +406,7 @@ func (c *entryCaches) drop(which func(used int64) bool) {
 	for _, r := range all {
 		r.mu.Lock()
 		if which(r.mu.log.usedAt) {
-			// A replica that has entered the fast path has already dropped the entries that were counted.
-			if !r.fastPath.active {
-				r.mu.log.dropCache()
-			}
+			r.mu.log.dropCache()
 			c.mu.Lock()
 			delete(c.holders, r)
 			c.mu.Unlock()

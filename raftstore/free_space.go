@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"context"
-	"time"
 
 	"go.etcd.io/raft/v3/tracker"
 
@@ -10,32 +9,17 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-const (
-	// negligibleLogBytes is the size up to which a log is always kept, which may spare a follower a snapshot.
-	negligibleLogBytes = 64 << 10
-	// checkpointPoll is how often TruncateLogs checks whether the journal's checkpoint has ended.
-	checkpointPoll = 20 * time.Millisecond
-)
+// negligibleLogBytes is the size up to which a log is always kept, which may spare a follower a snapshot.
+const negligibleLogBytes = 64 << 10
 
-// TruncateLogs flushes the state engine, and deletes the log entries that neither this store nor a follower needs.
+// TruncateLogs flushes the state engine, and deletes the log entries that neither this store nor a follower needs. It
+// returns engine.ErrNoRoom if the disk is too full for the flush.
 func (s *Store) TruncateLogs(ctx context.Context) error {
 	if !s.Engines.CanFlush() {
 		return engine.ErrNoRoom
 	}
-	journal := &s.log.journal
-	journal.requested.Store(true)
-	for journal.requested.Load() || journal.checkpointing.Load() {
-		if !s.Engines.CanFlush() {
-			return engine.ErrNoRoom
-		}
-		if err := s.log.drain(); err != nil { // The writer considers a checkpoint after each write.
-			return err
-		}
-		select {
-		case <-time.After(checkpointPoll):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+	if err := s.Engines.Flush(ctx); err != nil {
+		return err
 	}
 	for _, r := range s.Replicas() {
 		r.truncateUnneeded(negligibleLogBytes)

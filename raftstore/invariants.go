@@ -7,7 +7,7 @@ import "github.com/cairndb/cairn/kv/invariants"
 // assertProcessing checks that raftMu is held, so that only one goroutine processes the replica. A store that is being
 // opened is not shared yet.
 func (r *Replica) assertProcessing() {
-	if opening := r.mu.node == nil && !r.fastPath.active; !opening && r.raftMu.TryLock() {
+	if opening := r.mu.node == nil; !opening && r.raftMu.TryLock() {
 		invariants.Violated("range %d is processed without raftMu", r.id)
 	}
 }

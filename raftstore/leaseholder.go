@@ -229,7 +229,7 @@ func (r *Replica) awaitSupport(ctx context.Context) error {
 func (r *Replica) requestFortification() {
 	r.mu.Lock()
 	r.unquiesceLocked()
-	if r.leads() && !r.mu.removed && !r.fastPath.active {
+	if r.leads() && !r.mu.removed {
 		r.mu.node.ReadIndex(binary.BigEndian.AppendUint64(nil, r.store.nextID.Add(1)))
 	}
 	r.mu.Unlock()
@@ -383,7 +383,7 @@ func (s *Store) Silent(id kvpb.StoreID) bool {
 func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 	r.mu.Lock()
 	r.unquiesceLocked()
-	if r.leads() && !r.fastPath.active {
+	if r.leads() {
 		r.markActive()
 		r.leasing.leadership.End()
 		r.relyLocked()

@@ -85,7 +85,7 @@ var _ raft.Storage = (*raftLog)(nil)
 type logBegin struct {
 	index, term uint64
 	// atMost means that the log starts at the applied index if that is lower. The entries up to index were in the
-	// journal, and the applied ones among them may be missing from the range's log.
+	// journal of release 0.1.0, and the applied ones among them may be missing from the range's log.
 	atMost bool
 }
 
@@ -426,27 +426,6 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 		// The front of the array is freed when append next reallocates it.
 		clear(l.cache[:drop])
 		l.cache = l.cache[drop:]
-	}
-}
-
-// journaled replaces appended on the single-replica fast path. Journal entries cannot be read back from the log engine,
-// so they stay in the cache until they are applied. They are accounted for as proposals in flight.
-func (l *raftLog) journaled(entries []*raftpb.Entry) {
-	if len(l.cache) == 0 {
-		l.cache = entries
-	} else {
-		l.cache = append(l.cache, entries...)
-	}
-	l.last += uint64(len(entries))
-}
-
-// dropApplied truncates the in-memory log of a replica on the fast path up to an applied index.
-func (l *raftLog) dropApplied(index uint64) {
-	l.truncatedIndex, l.truncatedTerm, l.bytes, l.marks = index, l.lastTerm, 0, nil
-	if left := int(l.last - index); left == 0 {
-		l.cache = nil
-	} else {
-		l.cache = slices.Delete(l.cache, 0, len(l.cache)-left)
 	}
 }
 

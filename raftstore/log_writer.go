@@ -23,7 +23,6 @@ type appendRequest struct {
 	thin         []*thinEntry // nil, or for each entry its stored form if that differs; see sideload.go
 	previousLast uint64
 	hardState    *raftpb.HardState // nil if it need not be written
-	fastPath     bool              // write the entries to the journal
 	barrier      chan struct{}
 }
 
@@ -82,10 +81,9 @@ func (h *hardState) take() *raftpb.HardState {
 // logWriter appends to the Raft logs of all replicas with group commit: the requests that arrive during one fsync share
 // the next batch and fsync.
 type logWriter struct {
-	store   *Store
-	wake    chan struct{} // holds at most one token
-	stop    chan struct{}
-	journal journal
+	store *Store
+	wake  chan struct{} // holds at most one token
+	stop  chan struct{}
 
 	mu      sync.Mutex
 	pending []appendRequest // guarded by mu; bounded by Raft's limits on entries in flight
@@ -95,17 +93,11 @@ func newLogWriter(s *Store) *logWriter {
 	return &logWriter{store: s, wake: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 
-// enqueue queues requests, which are written atomically in one batch.
-func (w *logWriter) enqueue(requests ...appendRequest) {
-	w.add(requests...)
-	w.signal()
-}
-
-// add is like enqueue, but the caller must see to it that signal is called.
-func (w *logWriter) add(requests ...appendRequest) {
+// add queues a request. The caller must see to it that signal is called.
+func (w *logWriter) add(request appendRequest) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.pending = append(w.pending, requests...)
+	w.pending = append(w.pending, request)
 }
 
 // signal makes the writer look for queued requests.
@@ -120,7 +112,8 @@ func (w *logWriter) signal() {
 // directly. It fails if the store stops.
 func (w *logWriter) drain() error {
 	barrier := make(chan struct{})
-	w.enqueue(appendRequest{barrier: barrier})
+	w.add(appendRequest{barrier: barrier})
+	w.signal()
 	select {
 	case <-barrier:
 		return nil
@@ -166,7 +159,6 @@ func (w *logWriter) run() {
 			w.addSideloaded(&a)
 			a.replica.persisted(a.entries, a.message.GetResponses())
 		}
-		w.journal.maybeCheckpoint(w.store)
 		w.store.entries.trim(w.store.Engines.Memory.Entries)
 		clear(requests)
 		spare = requests
@@ -176,31 +168,18 @@ func (w *logWriter) run() {
 // addSideloaded records the files of a request that has just been written.
 func (w *logWriter) addSideloaded(a *appendRequest) {
 	for i, t := range a.thin {
-		if t == nil {
-			continue
+		if t != nil {
+			w.store.sideloader.add(a.replica.id, a.entries[i], t.file)
 		}
-		key := logEntryKey(a.replica.id, a.entries[i].GetIndex())
-		if a.fastPath {
-			key = journalKey(w.journal.next - 1)
-			w.journal.bytes += t.file.sizeBytes // Only a checkpoint frees the file.
-		}
-		w.store.sideloader.add(a.replica.id, a.entries[i], t.file, key)
 	}
 }
 
 // write writes the requests in one synced batch.
 func (w *logWriter) write(requests []appendRequest) error {
-	if faultinject.Broken(faultinject.LocalCommitIsOneWrite) && len(requests) > 1 {
-		return errors.Join(w.write(requests[:1]), w.write(requests[1:]))
-	}
 	batch := w.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	for _, a := range requests {
 		if a.barrier != nil {
-			continue
-		}
-		if a.fastPath {
-			w.journal.add(a.replica, a.stored())
 			continue
 		}
 		state := a.hardState
@@ -211,8 +190,8 @@ func (w *logWriter) write(requests []appendRequest) error {
 			return err
 		}
 	}
-	if err := w.journal.write(batch); err != nil || batch.Empty() {
-		return err
+	if batch.Empty() {
+		return nil
 	}
 	if faultinject.Broken(faultinject.SyncBeforeAcknowledging) {
 		return w.store.Engines.Log.Commit(batch, pebble.NoSync)

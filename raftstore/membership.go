@@ -415,11 +415,6 @@ func (r *Replica) changeJointly(
 
 func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor, change *raftpb.ConfChangeV2) error {
 	next.Generation++
-	release, err := r.requireRawNode(ctx)
-	defer release()
-	if err != nil {
-		return err
-	}
 	if err := r.awaitChangeable(ctx); err != nil {
 		return err
 	}

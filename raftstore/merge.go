@@ -101,9 +101,6 @@ func (r *Replica) ReplicatedToAll(index uint64) bool {
 	if r.mu.removed || r.mu.leader != r.replicaID {
 		return false
 	}
-	if r.fastPath.active {
-		return r.mu.log.last >= index
-	}
 	for _, m := range d.Replicas {
 		if p, ok := r.progressLocked(m.Replica); !ok || p.Match < index {
 			return false

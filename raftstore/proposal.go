@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -23,10 +22,7 @@ type Proposal struct {
 	sizeBytes int64
 	id        uint64 // the command's ID
 	began     time.Time
-	// onlyWrites is set if the command has no effect other than its batch.
-	onlyWrites bool
-	thin       *thinEntry // the stored form of the command until it is appended on the fast path, or nil
-	next       *Proposal  // in its replica's proposalList
+	next      *Proposal // in its replica's proposalList
 }
 
 // proposalList holds the undecided proposals in the order in which they were made. They nearly always finish in that
@@ -128,11 +124,6 @@ func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
 func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, error) {
 	defer r.store.failOnPanic()
 	p, data := r.newProposal(c)
-	if c.SSTable != nil && r.isOnFastPath() {
-		// The fast path appends under mu, so the file must be written first. It is discarded unless it gets appended.
-		p.thin = r.store.sideloader.write(r.id, data)
-		defer func() { r.store.sideloader.discard(r.id, p.thin) }()
-	}
 	r.mu.Lock()
 	if r.mu.removed || r.store.isStopped() {
 		r.mu.Unlock()
@@ -147,15 +138,13 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 		r.leasing.leadership.End()
 		r.relyLocked()
 	}
-	fastPath, err := r.fastPath.active, r.proposeLocked(p, data, change)
+	err := r.proposeLocked(p, data, change)
 	r.mu.Unlock()
 	if err != nil {
 		return nil, &RejectedError{Cause: err.Error()}
 	}
-	if !fastPath {
-		// Process the replica on this goroutine if no other one is doing so, which saves a handoff.
-		r.tryProcess()
-	}
+	// Process the replica on this goroutine if no other one is doing so, which saves a handoff.
+	r.tryProcess()
 	return p, nil
 }
 
@@ -168,19 +157,12 @@ func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 	data = c.Append(make([]byte, 0, len(c.Batch)+len(c.SSTable)+256))
 	return &Proposal{
 		replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
-		onlyWrites: c.onlyWrites(), began: time.Now(),
+		began: time.Now(),
 	}, data
 }
 
-// proposeLocked hands a command to Raft, or directly to the log writer on the single-replica fast path.
+// proposeLocked hands a command to Raft.
 func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) (err error) {
-	if r.fastPath.active && r.fastPath.rawNodeWanted > 0 {
-		return errors.New("a membership change of the range is starting")
-	}
-	if r.fastPath.active {
-		r.store.log.enqueue(r.appendFastPathLocked(p, data))
-		return nil
-	}
 	r.unquiesceLocked()
 	r.markActive()
 	if change != nil {

@@ -97,7 +97,7 @@ func (r *Replica) tick() (active, electing bool) {
 		r.abandonProposalsLocked()
 	}
 	r.mu.commits.due = len(r.mu.commits.messages) > 0
-	idle, ready := r.isIdleLocked(), r.mu.commits.due || r.hasReadyLocked()
+	idle, ready := r.isIdleLocked(), r.mu.commits.due || r.mu.node.HasReady()
 	if !ready && idle && r.markIdleLocked() && !long && r.mayQuiesceLocked() {
 		r.quiescence.active = false
 		r.due = dueIndex{index: applied, next: applied}

@@ -49,11 +49,7 @@ func (r *Replica) receive(m Message) {
 func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) {
 	var out []Message
 	r.mu.Lock()
-	if r.fastPath.active && len(entries) > 0 {
-		r.mu.log.journaled(entries)
-	} else {
-		r.mu.log.appended(entries)
-	}
+	r.mu.log.appended(entries)
 	if r.mu.log.bytes > r.logLimit(watchBytes) {
 		r.unquiesceLocked()
 	}
@@ -64,7 +60,7 @@ func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) 
 			out = r.appendOutgoingLocked(out, answer)
 		}
 	}
-	ready := r.hasReadyLocked()
+	ready := r.mu.node.HasReady()
 	r.mu.Unlock()
 	r.send(out)
 	if ready {
@@ -150,12 +146,8 @@ func (r *Replica) processOnce() bool {
 	}
 	// Raft now accepts or ignores each pending snapshot. An accepted one is installed below, and the rest are dropped.
 	defer r.dropSnapshots()
-	handle := r.processRawNode
-	if r.fastPath.active {
-		handle = r.processFastPath
-	}
 	began := time.Now()
-	more, err := handle()
+	more, err := r.handleReady()
 	r.handoff.busy.Add(int64(time.Since(began)))
 	if err != nil {
 		r.store.fail(fmt.Errorf("range %d: %w", r.id, err))
@@ -174,8 +166,8 @@ func (r *Replica) checkAcknowledgedLocked(m *raftpb.Message) error {
 		r.id, r.mu.written, m.GetCommit())
 }
 
-// processRawNode is processOnce for a replica that is not on the single-replica fast path.
-func (r *Replica) processRawNode() (more bool, err error) {
+// handleReady steps the queued messages, and then sends, appends and applies what Raft has ready.
+func (r *Replica) handleReady() (more bool, err error) {
 	r.mu.Lock()
 	if r.mu.removed {
 		r.mu.Unlock()
@@ -196,7 +188,6 @@ func (r *Replica) processRawNode() (more bool, err error) {
 	r.mu.inbox = r.mu.inbox[:0]
 	out := r.releaseCommitsLocked()
 	if !r.mu.node.HasReady() {
-		r.maybeEnterFastPathLocked()
 		r.mu.Unlock()
 		r.send(out)
 		return false, nil
@@ -272,9 +263,5 @@ func (r *Replica) processRawNode() (more bool, err error) {
 			r.step(answer)
 		}
 	}
-	more = len(r.mu.inbox) > 0 || r.mu.commits.due || r.mu.node.HasReady()
-	if !more {
-		r.maybeEnterFastPathLocked()
-	}
-	return more, nil
+	return len(r.mu.inbox) > 0 || r.mu.commits.due || r.mu.node.HasReady(), nil
 }

@@ -52,7 +52,6 @@ type Replica struct {
 	closed     rangeClosedTimestamp // closed_timestamp.go
 	flow       flowControl          // flow_control.go
 	membership membershipState      // membership.go
-	fastPath   fastPathState        // single_replica.go
 	totals     replicaTotals        // totals.go
 
 	// indexed is the replica's key in Store.byStart. It is guarded by Store.mu.
@@ -64,8 +63,6 @@ type Replica struct {
 type applyState struct {
 	engine.Mutex
 	applied appliedState
-	// unrecorded is set if the state engine has effects beyond its stored applied index. See recordApplied.
-	unrecorded bool
 	// replayed is the sequence of the last lease of this replica that was requested before the restart and applied
 	// after it. A crash may have lost such a lease from the state engine although it was in use.
 	replayed int64
@@ -79,7 +76,7 @@ type applyState struct {
 // guards the fields of the replica's other parts that say so.
 type raftState struct {
 	sync.Mutex
-	// node is nil while the store is being opened and while the replica is on the single-replica fast path.
+	// node is nil while the store is being opened .
 	node *raft.RawNode
 	// log is set once. Only its content needs the mutex.
 	log   *raftLog
@@ -315,18 +312,9 @@ func (r *Replica) Leader() (leader kvpb.ReplicaDescriptor, mine bool) {
 	return kvpb.ReplicaDescriptor{}, false
 }
 
-// hasReadyLocked reports whether the replica has anything to write, send or apply.
-func (r *Replica) hasReadyLocked() bool {
-	if r.fastPath.active {
-		return r.view.Load().index < r.mu.log.last
-	}
-	return r.mu.node.HasReady()
-}
-
-// eachProgressLocked calls visit with the leader's view of each replica's progress. It does nothing on a follower or on
-// the single-replica fast path.
+// eachProgressLocked calls visit with the leader's view of each replica's progress. It does nothing on a follower .
 func (r *Replica) eachProgressLocked(visit func(kvpb.ReplicaID, tracker.Progress)) {
-	if !r.fastPath.active && r.leads() {
+	if r.leads() {
 		r.mu.node.WithProgress(
 			func(id uint64, _ raft.ProgressType, p tracker.Progress) { visit(kvpb.ReplicaID(id), p) })
 	}
@@ -344,9 +332,6 @@ func (r *Replica) progressLocked(of kvpb.ReplicaID) (progress tracker.Progress, 
 
 // step passes a message to Raft. The caller holds mu. Raft returns errors only for messages that it ignores.
 func (r *Replica) step(m *raftpb.Message) {
-	if r.fastPath.active {
-		return
-	}
 	if err := r.mu.node.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) &&
 		!errors.Is(err, raft.ErrStepPeerNotFound) {
 		r.store.Logger.Debug("Raft ignored a message", "range", r.id, "type", m.GetType(), "error", err)
@@ -449,9 +434,7 @@ func (r *Replica) send(messages []Message) {
 func (r *Replica) reportUnreachable(m *Message) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.fastPath.active {
-		r.mu.node.ReportUnreachable(m.Raft.GetTo())
-	}
+	r.mu.node.ReportUnreachable(m.Raft.GetTo())
 }
 
 func replicaByID(d *kvpb.RangeDescriptor, id kvpb.ReplicaID) (kvpb.ReplicaDescriptor, bool) {

@@ -38,8 +38,8 @@ func PatchLogs(c Config) error {
 
 // patch completes a thin entry in the log engine if its file is damaged. The file is then removed at the next start.
 func (l *sideloader) patch(f sideloadedFile) error {
-	engines := l.store.Engines
-	stored, closer, err := engines.Log.Get(f.key)
+	engines, key := l.store.Engines, logEntryKey(f.rangeID, f.index)
+	stored, closer, err := engines.Log.Get(key)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (l *sideloader) patch(f sideloadedFile) error {
 	if err != nil {
 		return err
 	}
-	return engines.Log.Set(f.key, complete, pebble.Sync)
+	return engines.Log.Set(key, complete, pebble.Sync)
 }
 
 // CheckSalvaged checks that a store that has lost the end of its log can serve by itself: it holds the only replica of

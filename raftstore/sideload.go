@@ -1,7 +1,6 @@
 package raftstore
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -69,7 +68,6 @@ type sideloadedFile struct {
 	rangeID     kvpb.RangeID
 	index, term uint64 // of the entry
 	sizeBytes   int64
-	key         []byte // of the thin entry, or of the journal record that contains it
 }
 
 // sideloader keeps the files of a store. It is safe for concurrent use.
@@ -84,8 +82,8 @@ func (l *sideloader) path(id kvpb.RangeID, number uint64) string {
 	return l.store.Engines.FS.PathJoin(l.store.Engines.LogDir(), fmt.Sprintf(sideloadedName, id, number))
 }
 
-// write durably stores the SSTable of an encoded command. The caller must pass the result to the log writer or to
-// discard. The result is nil if the command has no SSTable. It is also nil if the file cannot be written, and the
+// write durably stores the SSTable of an encoded command. The caller must pass the result to the log writer.
+// The result is nil if the command has no SSTable. It is also nil if the file cannot be written, and the
 // complete entry then goes to the log engine.
 func (l *sideloader) write(id kvpb.RangeID, data []byte) *thinEntry {
 	table, rest, found := cutField(data, sstableField)
@@ -124,19 +122,12 @@ func (l *sideloader) writeAll(id kvpb.RangeID, entries []*raftpb.Entry) (thin []
 	return thin
 }
 
-// discard removes the file of an entry that will not be written. The entry may be nil.
-func (l *sideloader) discard(id kvpb.RangeID, t *thinEntry) {
-	if t != nil {
-		l.store.removeFile(l.path(id, t.file.number))
-	}
-}
-
-// add records that the log engine refers to a file under the given key.
-func (l *sideloader) add(id kvpb.RangeID, e *raftpb.Entry, file sideloadedSSTable, key []byte) {
+// add records that the stored form of an entry refers to a file.
+func (l *sideloader) add(id kvpb.RangeID, e *raftpb.Entry, file sideloadedSSTable) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.files[file.number] = sideloadedFile{
-		rangeID: id, index: e.GetIndex(), term: e.GetTerm(), sizeBytes: file.sizeBytes, key: key,
+		rangeID: id, index: e.GetIndex(), term: e.GetTerm(), sizeBytes: file.sizeBytes,
 	}
 }
 
@@ -205,7 +196,7 @@ func (l *sideloader) sweep() {
 	l.mu.Unlock()
 	db := l.store.Engines.Log
 	maps.DeleteFunc(unused, func(_ uint64, f sideloadedFile) bool {
-		_, value, err := db.Get(f.key)
+		_, value, err := db.Get(logEntryKey(f.rangeID, f.index))
 		if err == nil {
 			_ = value.Close()
 		}
@@ -267,7 +258,7 @@ func (l *sideloader) loadRange(id kvpb.RangeID) error {
 			return err
 		}
 		if thin {
-			l.add(id, e, file, bytes.Clone(iter.Key()))
+			l.add(id, e, file)
 		}
 	}
 	return iter.Error()

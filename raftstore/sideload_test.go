@@ -142,25 +142,19 @@ func TestAFollowerCatchesUpFromSideloadedFiles(t *testing.T) {
 	})
 }
 
-// onFastPath returns a machine whose only replica is on the fast path.
-func onFastPath(t *testing.T) []*machine {
-	machines := newMachines(t, newNetwork(1), 1)
-	for r := holder(t, machines, 1); !r.isOnFastPath(); {
-		time.Sleep(TickInterval) // The time is virtual.
-	}
-	return machines
-}
-
-func TestSideloadedFilesOfTheJournal(t *testing.T) {
+func TestSideloadedFilesOfASingleReplica(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		machines := onFastPath(t)
+		machines := newMachines(t, newNetwork(1), 1)
 		m := machines[0]
 		mustPutTable(t, machines, "a")
 		m.store.sideloader.sweep()
 		wantSideloaded(m, 1)
-		if err := m.store.checkpoint(0, 1000, m.store.Replicas()); err != nil {
+		if err := m.store.Engines.Flush(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+		r := holder(t, machines, 1)
+		r.truncate(r.AppliedIndex())
+		m.store.sideloader.sweep()
 		wantSideloaded(m, 0)
 
 		// The replay after a crash needs the second file. It would otherwise undo the SSTable with the earlier write.

@@ -227,9 +227,7 @@ func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message)
 		}
 	}
 	r.mu.Lock()
-	if !r.fastPath.active {
-		r.mu.node.ReportSnapshot(m.GetTo(), status)
-	}
+	r.mu.node.ReportSnapshot(m.GetTo(), status)
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
 }

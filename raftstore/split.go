@@ -60,7 +60,7 @@ func (r *Replica) createRightReplica(s *SplitTrigger) (*Replica, error) {
 		r.store.Observer.Split(r, right)
 		return right, nil
 	}
-	if r.mu.node == nil && !r.fastPath.active { // The store is being opened.
+	if r.mu.node == nil { // The store is being opened.
 		right, err := readReplica(r.store, s.Right.Range)
 		if err == nil {
 			r.store.add(right)

@@ -10,14 +10,13 @@
 // engine holds the applied data and has no write-ahead log, so a command costs one fsync.
 //
 // A small pool of workers handles the Raft Readys of all replicas, and Replica.raftMu ensures that only one goroutine
-// processes a replica at a time. Log appends are asynchronous (raft.Config.AsyncStorageWrites). A range with only one
-// replica bypasses Raft (single_replica.go) and writes to a journal that all such ranges share (journal.go).
+// processes a replica at a time. Log appends are asynchronous (raft.Config.AsyncStorageWrites).
 //
 // # Crash recovery
 //
 // After a crash, the state engine is as of its last flush and the log engine has everything that was synced. Each
-// replica reapplies the entries above its applied index, which is written in the same batch as the commands' effects
-// (recordApplied describes the exception). A log may therefore be truncated only up to the flushed applied index.
+// replica reapplies the entries above its applied index, which is written in the same batch as the commands' effects.
+// A log may therefore be truncated only up to the flushed applied index.
 //
 // Creating a replica, removing one and installing a snapshot make the state engine durable before they return. They use
 // a shared flush (flusher) or, for a large snapshot, an atomic ingestion (snapshot_staging.go). The log is replaced or
@@ -630,9 +629,6 @@ func (s *Store) Close() {
 		r.failProposals("the node stopped")
 	}
 	s.background.Wait()
-	if !s.failed.Load() {
-		s.recordAll()
-	}
 	s.support.close()
 }
 

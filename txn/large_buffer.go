@@ -2,8 +2,8 @@ package txn
 
 // A flushed write costs three entries in the state engine: its intent, the deletion of the intent, and its version. A
 // one-phase commit needs only the version. One transaction of a node at a time may therefore let its write buffer grow
-// to Config.LargeBufferBytes, if its writes are on ranges that can commit them together. The other
-// transactions flush at Config.BufferBytes, or sooner if the buffers of all transactions together are large.
+// to Config.LargeBufferBytes, if its writes are on one range. The other transactions flush at Config.BufferBytes, or
+// sooner if the buffers of all transactions together are large.
 
 // A buffer of up to smallBufferBytes is not counted. The others are flushed while they take more than sharedBuffers
 // times Config.BufferBytes together.
@@ -12,9 +12,9 @@ const (
 	sharedBuffers    = 32
 )
 
-// onePhaseSender is implemented by kv.Router.
-type onePhaseSender interface {
-	CommitsInOnePhase(first, last []byte) bool
+// rangeLocator is implemented by kv.Router.
+type rangeLocator interface {
+	InOneRange(first, last []byte) bool
 }
 
 // mustFlushLocked reports whether the write buffer is full. It claims the node's large buffer if that avoids a flush.
@@ -22,7 +22,7 @@ func (t *Txn) mustFlushLocked() bool {
 	if size := t.buffer.sizeBytes; size <= t.db.config.BufferBytes {
 		return size > smallBufferBytes && t.countBuffer(size) > sharedBuffers*int64(t.db.config.BufferBytes)
 	}
-	sender, ok := t.db.config.Sender.(onePhaseSender)
+	sender, ok := t.db.config.Sender.(rangeLocator)
 	if !ok || t.hasIntents || t.buffer.sizeBytes > t.db.config.LargeBufferBytes ||
 		t.buffer.dataBytes() > maxCommitBytes {
 		return true
@@ -30,7 +30,7 @@ func (t *Txn) mustFlushLocked() bool {
 	if t.db.largeBuffer.Load() == t {
 		return false
 	}
-	return !sender.CommitsInOnePhase(t.buffer.bounds()) || !t.db.largeBuffer.CompareAndSwap(nil, t)
+	return !sender.InOneRange(t.buffer.bounds()) || !t.db.largeBuffer.CompareAndSwap(nil, t)
 }
 
 // countBuffer sets the transaction's part of DB.buffered, and returns the total.

@@ -13,7 +13,7 @@ import (
 // localDouble is a rangeDouble whose ranges are local, except for that of one key.
 type localDouble struct{ rangeDouble }
 
-func (*localDouble) CommitsInOnePhase(_, last []byte) bool { return string(last) != "\x04remote" }
+func (*localDouble) InOneRange(_, last []byte) bool { return string(last) != "\x04remote" }
 
 func TestOneTransactionHasTheLargeBuffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -32,7 +32,8 @@ func (t *Tracer) Incoming(to kv.Sender) kv.Sender {
 // Store serves the ranges of this node.
 type Store interface {
 	kv.Sender
-	kv.Committer
+	// ExpectWrites passes on the router's hint that n ranges are about to be written.
+	ExpectWrites(n int)
 }
 
 // Local wraps the store for this node's own router.
@@ -69,20 +70,10 @@ func (s sender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResp
 
 type store struct {
 	sender
-	committer kv.Committer
+	local Store
 }
 
-func (s store) CommitLocal(ctx context.Context, b *kvpb.BatchRequest, ids []kvpb.RangeID) (*kvpb.BatchResponse, error) {
-	if !trace.SpanContextFromContext(ctx).IsSampled() {
-		return s.committer.CommitLocal(ctx, b, ids)
-	}
-	ctx, span := s.begin(ctx, b)
-	response, err := s.committer.CommitLocal(ctx, b, ids)
-	s.end(span, response, err)
-	return response, err
-}
-
-func (s store) ExpectWrites(n int) { s.committer.ExpectWrites(n) }
+func (s store) ExpectWrites(n int) { s.local.ExpectWrites(n) }
 
 func (s sender) begin(ctx context.Context, b *kvpb.BatchRequest) (context.Context, trace.Span) {
 	return s.tracer.Start(ctx, "kv "+operationOf(b), trace.WithSpanKind(s.kind), trace.WithAttributes(

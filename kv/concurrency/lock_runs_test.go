@@ -34,10 +34,10 @@ func newPackingTable(minRunKeys int) *packingTable {
 
 // admits reports whether a request would proceed at once.
 func (p *packingTable) admits(txn *kvpb.Transaction, awaitsChanges bool, accesses ...LockAccess) bool {
-	g, err := p.Sequence(context.Background(), nil,
-		Request{Txn: txn, Locks: accesses, NoWait: true, AwaitsChanges: awaitsChanges})
+	g := &Guard{manager: p.Manager, request: Request{Txn: txn, Locks: accesses, AwaitsChanges: awaitsChanges}}
+	decided, err := p.latchAndScan(context.Background(), g)
 	p.Finish(g)
-	return err == nil
+	return err == nil && decided == proceed
 }
 
 // TestPackedLocksBehaveLikeEntries applies the same random operations to a table with runs and to one without.

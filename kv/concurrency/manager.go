@@ -2,7 +2,6 @@ package concurrency
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -43,14 +42,9 @@ type Request struct {
 	ReadOnly bool
 	// Reserves makes a request that waits for a row keep later requests from the rows before it in Locks.
 	Reserves bool
-	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
-	NoWait bool
 	// Contention, if not nil, collects the request's waits for locks, including one that ends in an error.
 	Contention *[]kvpb.Contention
 }
-
-// ErrWouldBlock is returned for a request with NoWait set that would have to wait.
-var ErrWouldBlock = errors.New("request would block on a latch or lock")
 
 // Guard represents a request's latches and its positions in lock queues, from Sequence until Finish. It must not be
 // used after Finish.
@@ -278,8 +272,6 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 		case err != nil:
 		case decided == proceed:
 			return g, nil
-		case r.NoWait:
-			err = ErrWouldBlock
 		case decided == resolve:
 			err = m.resolveFinished(ctx, g)
 		default:
@@ -311,11 +303,6 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 	g.waits = m.latches.insert(g, g.waits[:0])
 	g.latched = true
 	slices.Sort(g.skipped)
-	if len(g.waits) > 0 && g.request.NoWait {
-		clear(g.waits)
-		m.mu.Unlock()
-		return proceed, ErrWouldBlock // Finish drops the latches
-	}
 	if len(g.waits) > 0 {
 		ends := make([]chan struct{}, len(g.waits))
 		for i, other := range g.waits {

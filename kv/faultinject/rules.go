@@ -115,9 +115,6 @@ const (
 	// TransferEndsSupport requires a leader to stop relying on its support when it transfers its leadership. If it is
 	// broken, it continues to.
 	TransferEndsSupport
-	// LocalCommitIsOneWrite requires the commands of a multi-range local commit to be logged in one batch. If it is
-	// broken, they are written separately.
-	LocalCommitIsOneWrite
 	// PreparedIsNotAbandoned: no push aborts a prepared transaction, although it has no heartbeats.
 	PreparedIsNotAbandoned
 	// PreparedReadsAreRefreshed: a serializable prepared transaction moves only if its reads are unchanged.
@@ -341,7 +338,6 @@ var names = [count]string{
 	FortificationBinds:           "fortification is binding",
 	TransferEndsSupport:          "a transfer ends support",
 	WritersMaintainNewIndexes:    "writers maintain an index during its backfill",
-	LocalCommitIsOneWrite:        "a local commit is logged atomically",
 	PreparedIsNotAbandoned:       "prepared transactions are not aborted",
 	PreparedReadsAreRefreshed:    "a push refreshes the reads of a prepared transaction",
 	WritesEndDeadSpans:           "a write ends a dead span",

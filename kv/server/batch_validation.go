@@ -305,7 +305,7 @@ func (x *execution) declare() {
 			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,
 		})
 	}
-	q.NoLockTable, q.NoWait = len(q.Locks) == 0, x.commit != nil
+	q.NoLockTable = len(q.Locks) == 0
 }
 
 // manyLookups is the number of reads from which a batch takes one latch for all of them. It may then wait for an

@@ -842,7 +842,7 @@ func (x *execution) closeWriter(err error) error {
 // evaluateOnce evaluates all requests at the current timestamps.
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
-	x.storedLeft, x.writer.Direct = maxResolveRange, x.commit != nil
+	x.storedLeft, x.writer.Direct = maxResolveRange, false
 	if x.info.end != nil {
 		if err := x.prepareEnd(); err != nil {
 			return err

@@ -28,6 +28,10 @@ func (s *Server) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	return response, nil
 }
 
+// ExpectWrites announces that batches with writes are about to be sent to n ranges at once, so that they can share an
+// fsync.
+func (s *Server) ExpectWrites(n int) { s.store.ExpectProposals(n) }
+
 func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	// After a suspension, the clock would show leases as valid that have long ended.
 	if err := s.Clock.AwaitConfirmed(ctx); err != nil {
@@ -162,8 +166,6 @@ type execution struct {
 	replica *replica
 	batch   *kvpb.BatchRequest
 	info    batchInfo
-	// commit is the multi-range local commit that the batch is a part of, or nil.
-	commit *commit
 
 	// txn is the current state of the transaction, or nil for a non-transactional batch. It is the batch's own until
 	// ownTxn copies it.

@@ -199,8 +199,6 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 			if _, err := x.writer.Resolve(span.Key, args); err != nil {
 				return err
 			}
-		case !here && len(span.EndKey) == 0 && x.commit.writes(span.Key):
-			continue // The local commit writes the key as a committed version on its own range.
 		default:
 			rest = append(rest, span)
 			continue

@@ -166,7 +166,6 @@ var brokenRules = []brokenRule{
 	{faultinject.SyncErrorsAreFatal, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{faultinject.VotesPersist, elections(registers)},
 	{faultinject.CandidatesSyncFirst, hard(registers, nemesis.KillCandidate)},
-	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 	{faultinject.WritesUpdateCachedRows, moment(busy(1, lists))},

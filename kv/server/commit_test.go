@@ -4,15 +4,14 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"testing/synctest"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
 )
 
-// TestOneStoreCommitsInOnePhase checks that a local commit takes one entry per range, leaves no intent or lock, and
-// lands above concurrent reads.
-func TestOneStoreCommitsInOnePhase(t *testing.T) {
+// TestCommitOnTwoRangesLandsAboveReads also checks that the commit leaves no intent or lock.
+func TestCommitOnTwoRangesLandsAboveReads(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		const left, right = "\x04a", "\x04z"
 		c.split(ctx, "\x04A")
@@ -21,11 +20,7 @@ func TestOneStoreCommitsInOnePhase(t *testing.T) {
 			if err := c.put(ctx, key, "old"); err != nil {
 				c.t.Fatal(err)
 			}
-			// The router may have to wait until the meta range has the new descriptor. If the transaction did that, its
-			// heartbeat would add an entry.
-			must[string](c.t)(n.getAt(ctx, key, n.server.Clock.Now()))
 		}
-		before := n.entries(left, right)
 		x := n.db.Begin(txn.Options{})
 		if _, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
 			lockingGet(left, kvpb.LockUpdate), lockingGet(right, kvpb.LockUpdate), put(left, "new"),
@@ -39,9 +34,6 @@ func TestOneStoreCommitsInOnePhase(t *testing.T) {
 		if err := x.Commit(ctx); err != nil {
 			c.t.Fatal(err)
 		}
-		if took := n.entries(left, right) - before; took != 2 {
-			c.t.Errorf("the commit took %d entries", took)
-		}
 		for _, key := range []string{left, right} {
 			if then, err := n.getAt(ctx, key, meanwhile); then != "old" || c.get(ctx, key) != "new" {
 				c.t.Errorf("%q was %q and is %q: %v", key, then, c.get(ctx, key), err)
@@ -51,9 +43,9 @@ func TestOneStoreCommitsInOnePhase(t *testing.T) {
 	})
 }
 
-// TestOneStoreChecksInsertsInOnePhase checks that deferred uniqueness checks keep a local commit in one phase, and that
-// a duplicate key on either range leaves both unchanged.
-func TestOneStoreChecksInsertsInOnePhase(t *testing.T) {
+// TestCommitOnTwoRangesChecksInserts checks that a duplicate key on either range, whose check was deferred, leaves both
+// unchanged.
+func TestCommitOnTwoRangesChecksInserts(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		c.split(ctx, "\x04A")
 		c.split(ctx, "\x04m")
@@ -78,10 +70,9 @@ func TestOneStoreChecksInsertsInOnePhase(t *testing.T) {
 						c.t.Fatal(err)
 					}
 				}
-				before := n.entries(keys...)
 				err := x.Commit(ctx)
-				if took := n.entries(keys...) - before; duplicate < 0 && (err != nil || took != 2) {
-					c.t.Errorf("%v: the commit took %d entries and returned %v", isolation, took, err)
+				if duplicate < 0 && err != nil {
+					c.t.Errorf("%v: the commit returned %v", isolation, err)
 				} else if duplicate >= 0 && !txn.IsRetryable(err) {
 					c.t.Errorf("%v: the commit of a duplicate key returned %v", isolation, err)
 				}
@@ -98,18 +89,9 @@ func TestOneStoreChecksInsertsInOnePhase(t *testing.T) {
 	})
 }
 
-// entries waits until the node is idle, and returns the sum of the applied indexes of the keys' ranges.
-func (n *testNode) entries(keys ...string) (sum uint64) {
-	synctest.Wait()
-	for _, key := range keys {
-		raft, _ := n.server.store.ReplicaFor([]byte(key))
-		sum += raft.AppliedIndex()
-	}
-	return sum
-}
-
-// checkNoLocks fails the test if a range has a lock or an intent.
+// checkNoLocks fails the test if a range has a lock or an intent after the cleanup of recent commits.
 func (n *testNode) checkNoLocks(t testing.TB) {
+	time.Sleep(time.Second)
 	for _, r := range n.server.activeReplicas() {
 		if !r.locks.Empty() || r.lockCount() != 0 {
 			t.Errorf("range %d has locks", r.raft.Range())
