@@ -469,9 +469,7 @@ func exhaust(b *kvpb.BatchRequest, maxKeys, targetBytes int64) (int64, int64) {
 func bounded(q *kvpb.Request) bool { return len(spanEnd(q)) > 0 }
 
 // hasOwnLimit reports whether a scan may stop early without ending its batch. See kvpb.Scan.
-func hasOwnLimit(q *kvpb.Request) bool {
-	return (q.Kind == kvpb.Scan || q.Kind == kvpb.ReverseScan) && q.Delta > 0
-}
+func hasOwnLimit(q *kvpb.Request) bool { return q.RowLimit() > 0 }
 
 // joinResume returns the resume span of a scan from the rest of the current range (which may be nil) and the span of
 // the following ranges.

@@ -517,7 +517,7 @@ func (ps *portalSet) currentKey(ctx context.Context, name string, table *catalog
 func (tx *transaction) lockCursorRow(ctx context.Context, c *cursor, key []byte) (deleted bool, _ error) {
 	responses, err := tx.kv.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockKeyShare}},
-		View:     &c.view, VisibleOnly: true, Follows: true,
+		View:     &c.view, Mode: kvpb.ModeFollow,
 	})
 	if err != nil || len(responses[0].Revisions) == 0 {
 		return false, err

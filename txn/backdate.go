@@ -75,7 +75,7 @@ func (b *Batch) isQuery(kinds requestKinds) bool {
 	if b.View == nil || b.View.forCheck || b.Validated || b.Claim || kinds.writes() {
 		return false
 	}
-	isUnlocked := func(q kvpb.Request) bool { return b.Probe || q.Kind != kvpb.Get || q.Lock == kvpb.LockNone }
+	isUnlocked := func(q kvpb.Request) bool { return b.Mode.IsProbe() || q.Kind != kvpb.Get || q.Lock == kvpb.LockNone }
 	return !b.Latest || !slices.ContainsFunc(b.Requests, isUnlocked)
 }
 

@@ -319,7 +319,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		}
 		var movable bool
 		to, movable = retryTimestamp(e)
-		if movable && attempt > 0 && b.AwaitsChanges && b.Wait == kvpb.WaitError {
+		if movable && attempt > 0 && b.Mode == kvpb.ModeAwaitChanges && b.Wait == kvpb.WaitError {
 			// The keys change too often to be read together. See awaitChanges.
 			return nil, hlc.Timestamp{}, &kvpb.Error{Detail: &kvpb.LockNotAvailableError{}, Index: -1}
 		}
@@ -405,6 +405,6 @@ func (t *Txn) readsLatest(b *Batch, kinds requestKinds) bool {
 	case b.Latest, kinds.conditions && !kinds.reads:
 		return true
 	default:
-		return level == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.VisibleOnly && !b.Claim
+		return level == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.Mode.IsVisibleOnly() && !b.Claim
 	}
 }

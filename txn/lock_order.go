@@ -54,7 +54,7 @@ func (t *Txn) releaseEarly(ctx context.Context, b *kvpb.BatchRequest, keys [][]b
 }
 
 func waitsForSeveralKeys(b *kvpb.BatchRequest) bool {
-	if len(b.Requests) < 2 || b.Wait != kvpb.WaitBlock || b.Probe || b.MaxKeys > 0 || b.TargetBytes > 0 {
+	if len(b.Requests) < 2 || b.Wait != kvpb.WaitBlock || b.Mode.IsProbe() || b.MaxKeys > 0 || b.TargetBytes > 0 {
 		return false // The router sends a batch with one of these limits request by request.
 	}
 	for i := range b.Requests {

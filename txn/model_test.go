@@ -60,7 +60,7 @@ func (m model) write(q *kvpb.Request) (response string, ok bool) {
 	case kvpb.Delete:
 		delete(m, key)
 	case kvpb.Increment:
-		a.Int = q.Delta
+		a.Int = q.Delta()
 		if m[key] != nil {
 			a.Int += int64(binary.BigEndian.Uint64(m[key]))
 		}
@@ -110,7 +110,7 @@ func (m model) randomBatch(random *rand.Rand) (b *txn.Batch, reads bool) {
 		case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange:
 			q.EndKey = modelKey(at + 1 + random.IntN(10))
 		case kvpb.Increment:
-			q.Delta = random.Int64N(10)
+			q = kvpb.IncrementRequest(q.Key, random.Int64N(10))
 		case kvpb.ConditionalPut:
 			if random.IntN(3) > 0 {
 				q.Expected = m[string(q.Key)]

@@ -32,7 +32,7 @@ type NameOptions struct {
 	// Await waits until the locks are available, without taking them.
 	Await bool
 	// Yields is set if the caller can give up its place in the lock queue and ask again, which makes this wait the
-	// first choice for breaking a deadlock. See kvpb.Header.
+	// first choice for breaking a deadlock. See kvpb.ModeYield.
 	Yields bool
 }
 
@@ -74,9 +74,9 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
 		present.ReadTimestamp), hlc.Timestamp{}
-	header := kvpb.Header{
-		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields,
-		LockMark: mark,
+	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, LockMark: mark}
+	if o.Yields {
+		header.Mode = kvpb.ModeYield
 	}
 	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()

@@ -85,8 +85,8 @@ func (t *Txn) sendWithRefresh(
 		if end != nil && end.Commit && end.Prepare == nil {
 			end.Deadline = t.commitDeadlineLocked()
 		}
-		// A scan with Follows keeps the locks that it has taken before a wait, so it must then return the same rows.
-		if t.options.StableSnapshot || (b.Follows && b.MaxKeys > 0) {
+		// A scan in ModeFollow keeps the locks that it has taken before a wait, so it must return the same rows.
+		if t.options.StableSnapshot || (b.Mode == kvpb.ModeFollow && b.MaxKeys > 0) {
 			b.CanForwardReadTimestamp = false
 		}
 		b.Opens = !t.sent && len(b.Requests) == 1

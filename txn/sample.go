@@ -22,7 +22,7 @@ type Part struct {
 func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []Part, size int64, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
 		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
-			Requests: []kvpb.Request{{Kind: kvpb.Sample, Key: key, Value: span.EndKey, Delta: space}},
+			Requests: []kvpb.Request{kvpb.SampleRequest(kvpb.Span{Key: key, EndKey: span.EndKey}, space)},
 		})
 		if err != nil {
 			return nil, 0, err

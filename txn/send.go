@@ -33,7 +33,8 @@ type Batch struct {
 	AllWrites bool
 	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
 	// Serializable, or of any transaction if Untracked is set too. Constraint checks use it. At ReadCommitted it is
-	// implied for locking reads without View, VisibleOnly or Claim, so that a newer version does not fail them.
+	// implied for locking reads without View or Claim, unless their Mode is only for visible keys, so that a newer
+	// version does not fail them.
 	Latest bool
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
@@ -48,15 +49,14 @@ type Batch struct {
 	Claim bool
 	// Coarse marks a batch of lookups in one index that is one of very many. To save memory, its reads are tracked as
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
-	// or locked anything. See kvpb.Header.
+	// or locked anything. See kvpb.ModeCoarse.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It and the following
-	// options are passed on in kvpb.Header, which describes them.
-	VisibleOnly, IgnoreUpdates, Follows, Probe, Unchanged bool
-	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
-	// that have locked the keys with Changes, and see their outcome or fail as a locking read would. Like
-	// GetBytes, it can leave the last Gets with a Resume.
-	Changes, AwaitsChanges bool
+	// Mode selects a variant of locking reads. kvpb.ModeAwaitChanges differs from its description: it takes non-locking
+	// Gets, which wait for the transactions that have locked the keys with Changes, and then see their outcome or fail
+	// as a locking read would. Like GetBytes, it can leave the last Gets with a Resume.
+	Mode kvpb.Mode
+	// Changes marks the batches of a statement that writes. See kvpb.Header.
+	Changes bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
@@ -118,7 +118,7 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		}
 		return t.commitWith(ctx, b)
 	}
-	if b.AwaitsChanges {
+	if b.Mode == kvpb.ModeAwaitChanges {
 		return t.awaitChanges(ctx, b)
 	}
 	if kinds.ranges && len(b.Requests) > 1 {
@@ -130,11 +130,11 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	return t.sendBuffered(ctx, b)
 }
 
-// awaitChanges implements Batch.AwaitsChanges. A probe holds no locks, so there may never be a moment at which none of
-// its keys has a writer. It therefore answers only the keys before a busy one, and waits only for a single key.
+// awaitChanges implements kvpb.ModeAwaitChanges. A probe holds no locks, so there may never be a moment at which none
+// of its keys has a writer. It therefore answers only the keys before a busy one, and waits only for a single key.
 func (t *Txn) awaitChanges(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	probe := *b
-	probe.Probe, probe.Requests = true, slices.Clone(b.Requests)
+	probe.Requests = slices.Clone(b.Requests)
 	probe.Untracked = b.Untracked || t.options.Isolation.IsWeak()
 	for i := range probe.Requests {
 		probe.Requests[i].Lock = kvpb.LockShare
@@ -244,9 +244,10 @@ func classify(requests []kvpb.Request) requestKinds {
 
 // header returns the header of the batch's KV requests.
 func (b *Batch) header() kvpb.Header {
-	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe,
-		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows, Unchanged: b.Unchanged}
+	return kvpb.Header{
+		Mode: b.Mode, Changes: b.Changes && b.Mode.AllowsChanges(), Wait: b.Wait, LockTimeout: b.LockTimeout,
+		MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes, GetBytes: b.GetBytes,
+	}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.
@@ -415,7 +416,7 @@ func (t *Txn) noteLocks(ctx context.Context, b *kvpb.BatchRequest, response *kvp
 // noteFailedScansLocked records the locks that the scans of a failed batch may have taken. A retry of the batch need
 // not return the same rows, for example because one has been deleted.
 func (t *Txn) noteFailedScansLocked(b *kvpb.BatchRequest) {
-	if !b.Probe {
+	if !b.Mode.IsProbe() {
 		t.lockAfterLocked(b.Requests, nil)
 	}
 }
@@ -438,14 +439,15 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	kinds := classify(b.Requests)
 	t.shown.noteRequests(b)
 	p := t.planLocked(b, kinds)
-	locking := (kinds.locks && !b.Probe) || (kinds.conditions && len(p.requests) > 0)
+	locking := (kinds.locks && !b.Mode.IsProbe()) || (kinds.conditions && len(p.requests) > 0)
 	if locking {
 		if len(t.reads.spans) <= fewDeferred {
 			t.deferReadsLocked(nil, false)
 		}
 		t.lockBeforeLocked(p.requests)
 	}
-	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
+	untouched := t.buffer.empty() && t.locks.empty()
+	coarse := b.Coarse && len(p.requests) > 1 && kinds == requestKinds{reads: true} && untouched
 	earlier, mark := t.snapshotForLocked(b, kinds), t.lockLog.mark()
 	// A lock does not protect its read if a savepoint can release it, nor in the time since a backdated snapshot.
 	locksSuffice := !t.lockLog.on && t.backdated == nil
@@ -453,7 +455,10 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
-		request.Coarse, request.SkipAbove, request.LockMark = coarse, skipAbove, mark
+		request.SkipAbove, request.LockMark = skipAbove, mark
+		if coarse {
+			request.Mode, request.Changes = kvpb.ModeCoarse, false
+		}
 		weak, latest := t.options.Isolation.IsWeak(), t.readsLatest(b, kinds)
 		var response *kvpb.BatchResponse
 		var readAt hlc.Timestamp
@@ -475,7 +480,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			return nil, t.failBatch(b, kinds, p.mapIndex(err))
 		}
 		got = response.Responses
-		if !b.Probe || b.AwaitsChanges { // The client learns nothing from a constraint check that succeeds.
+		if b.Mode != kvpb.ModeProbe { // The client learns nothing from a constraint check that succeeds.
 			t.noteSeen(p.requests, got, readAt, b.Blind)
 		}
 		tracked := p.requests
@@ -781,10 +786,12 @@ func increment(q *kvpb.Request, present []byte) (int64, error) {
 	default:
 		now = int64(binary.BigEndian.Uint64(present))
 	}
-	if (q.Delta > 0 && now > math.MaxInt64-q.Delta) || (q.Delta < 0 && now < math.MinInt64-q.Delta) {
+	delta := q.Delta()
+	overflows, underflows := delta > 0 && now > math.MaxInt64-delta, delta < 0 && now < math.MinInt64-delta
+	if overflows || underflows {
 		return 0, &kvpb.RequestError{Message: "counter overflow"}
 	}
-	return now + q.Delta, nil
+	return now + delta, nil
 }
 
 // deleteRange executes a DeleteRange on the ranges, so the keys need not be sent to the gateway. Buffered writes in its

@@ -143,7 +143,10 @@ func (r *Reader) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	}
 	request := &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}
 	request.Gateway, request.LockTimeout = r.db.config.Node, r.view.LockTimeout
-	request.Coarse = b.Coarse && len(b.Requests) > 1 && r.view.Untouched
+	coarse := b.Coarse && len(b.Requests) > 1 && r.view.Untouched
+	if coarse {
+		request.Mode, request.Changes = kvpb.ModeCoarse, false
+	}
 	r.mu.Lock()
 	request.Txn = r.txn
 	r.mu.Unlock()
@@ -157,7 +160,7 @@ func (r *Reader) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		c := *r.txn
 		c.ObservedTimestamps, r.txn = now.ObservedTimestamps, &c
 	}
-	for _, span := range readSpans(b.Requests, response.Responses, request.Coarse) {
+	for _, span := range readSpans(b.Requests, response.Responses, coarse) {
 		r.reads.add(span)
 	}
 	return b.inOrder(response.Responses), nil

@@ -94,7 +94,7 @@ func (t *Txn) tryRefreshing(ctx context.Context, to hlc.Timestamp) error {
 // the case if it wants a shared lock on a row that its snapshot may show, but that has since been deleted.
 func (t *Txn) keepsSnapshot(b *kvpb.BatchRequest, e *kvpb.Error) bool {
 	old, ok := e.Detail.(*kvpb.WriteTooOldError)
-	return ok && old.Deleted && t.options.StableSnapshot && isShared(b.Requests[0].Lock) && !b.Probe
+	return ok && old.Deleted && t.options.StableSnapshot && isShared(b.Requests[0].Lock) && !b.Mode.IsProbe()
 }
 
 func isShared(s kvpb.LockStrength) bool { return s == kvpb.LockKeyShare || s == kvpb.LockShare }

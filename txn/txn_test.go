@@ -136,7 +136,7 @@ func TestRefusedBatches(t *testing.T) {
 		"a read after the end":      {ended, get("a")},
 		"an increment of text":      {db.Begin(txn.Options{}), kvpb.Request{Kind: kvpb.Increment, Key: key("text")}},
 		"an overflow": {
-			db.Begin(txn.Options{}), kvpb.Request{Kind: kvpb.Increment, Key: key("full"), Delta: 1},
+			db.Begin(txn.Options{}), kvpb.IncrementRequest(key("full"), 1),
 		},
 	} {
 		if _, err := c.x.Send(t.Context(), batch(c.q)); !errors.As(err, new(*kvpb.RequestError)) {
@@ -195,9 +195,11 @@ func TestVisibleOnlyLocksWhatTheSnapshotShows(t *testing.T) {
 	mustSend(t, x, batch(get("a")))
 	commit(t, db, put("b", "2"), put("c", "1"))
 	read := func(q kvpb.Request, ignoreUpdates bool) ([]kvpb.Response, error) {
-		return x.Send(t.Context(), &txn.Batch{
-			Requests: []kvpb.Request{locking(q, kvpb.LockKeyShare)}, VisibleOnly: true, IgnoreUpdates: ignoreUpdates,
-		})
+		b := &txn.Batch{Requests: []kvpb.Request{locking(q, kvpb.LockKeyShare)}, Mode: kvpb.ModeVisible}
+		if ignoreUpdates {
+			b.Mode = kvpb.ModeIgnoreUpdates
+		}
+		return x.Send(t.Context(), b)
 	}
 	if got, err := read(get("c"), false); err != nil || got[0].Found {
 		t.Errorf("a key that was inserted after the snapshot: %v, %v", got, err)
@@ -343,7 +345,7 @@ func TestAProbeWaitsOnlyForChanges(t *testing.T) {
 	mustSend(t, other, batch(locking(get("a"), kvpb.LockUpdate)))
 	mustSend(t, other, &txn.Batch{Requests: []kvpb.Request{locking(get("b"), kvpb.LockUpdate)}, Changes: true})
 	for name, waits := range map[string]bool{"a": false, "b": true} {
-		b := &txn.Batch{Requests: []kvpb.Request{get(name)}, AwaitsChanges: true, Wait: kvpb.WaitError}
+		b := &txn.Batch{Requests: []kvpb.Request{get(name)}, Mode: kvpb.ModeAwaitChanges, Wait: kvpb.WaitError}
 		_, err := db.Begin(txn.Options{}).Send(t.Context(), b)
 		if waits != errors.As(err, new(*kvpb.LockNotAvailableError)) || (!waits && err != nil) {
 			t.Errorf("probing %s: %v", name, err)

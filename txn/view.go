@@ -145,7 +145,7 @@ func (t *Txn) exchangeAt(
 		b.Txn, b.Gateway = &c, t.db.config.Node
 		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
-			spans := readSpans(b.Requests, response.Responses, b.Coarse)
+			spans := readSpans(b.Requests, response.Responses, b.Mode == kvpb.ModeCoarse)
 			if t.recordAt(s, &c, spans, response) {
 				return response, c.ReadTimestamp, t.logReads(spans, c.ReadTimestamp)
 			}

@@ -117,7 +117,7 @@ func mayJoin(b version.Binary, active, target version.Version) *cluster.RefusedE
 
 // increment adds delta to a counter and returns its new value.
 func (n *Node) increment(ctx context.Context, key []byte, delta int64) (int64, error) {
-	request := kvpb.Request{Kind: kvpb.Increment, Key: key, Delta: delta}
+	request := kvpb.IncrementRequest(key, delta)
 	r, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{request}})
 	if err != nil {
 		return 0, err

@@ -155,7 +155,7 @@ func (l *Log) send(ctx context.Context, requests ...kvpb.Request) (*kvpb.BatchRe
 func (l *Log) writeTaken(ctx context.Context) error {
 	if len(l.taken) > 0 {
 		category, count := l.taken[0].Category, int64(len(l.taken))
-		r, err := l.send(ctx, kvpb.Request{Kind: kvpb.Increment, Key: key("count/%s", category), Delta: count})
+		r, err := l.send(ctx, kvpb.IncrementRequest(key("count/%s", category), count))
 		if err != nil {
 			return err
 		}

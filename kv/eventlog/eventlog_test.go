@@ -27,7 +27,7 @@ func (s *unreliableStore) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.B
 	for _, q := range b.Requests {
 		switch q.Kind {
 		case kvpb.Increment:
-			s.counters[string(q.Key)] += q.Delta
+			s.counters[string(q.Key)] += q.Delta()
 			r.Int = s.counters[string(q.Key)]
 		case kvpb.Put:
 			s.values[string(q.Key)] = q.Value

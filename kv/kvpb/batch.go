@@ -63,7 +63,7 @@ func BoundingSpan(requests []Request) Span {
 }
 
 // CanYield reports whether the waiter of cycle[i] can end the deadlock by going to the back of its queue: its request
-// has Header.Yields, and the transaction that waits for it is queued for the same object.
+// has ModeYield, and the transaction that waits for it is queued for the same object.
 func CanYield(cycle []WaitEdge, i int) bool {
 	own, behind := cycle[i].Wait.Key, cycle[(i+len(cycle)-1)%len(cycle)].Wait.Key
 	return cycle[i].Wait.Yields && len(own) > 0 && len(own) == len(behind) &&

@@ -36,8 +36,8 @@ const (
 	//
 	// Response.Int counts deleted keys that the scan has had to step over, unless there is a FragmentResult.
 	//
-	// A positive Delta limits the rows of this request in each range. Reaching it does not end the batch, which must have
-	// TargetBytes.
+	// A positive RowLimit limits the rows of this request in each range. Reaching it does not end the batch, which must
+	// have TargetBytes.
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
 	ReverseScan Kind = 3
@@ -121,10 +121,10 @@ const (
 	// must not have been garbage-collected.
 	Backfill Kind = 31
 	// Sample picks spans for table statistics from the part of [Key, Value) that lies in Key's range. It picks one span
-	// per Delta bytes on disk, and may pick a span twice. Each of Rows describes a span: the key is its start, and the
-	// value is its size on disk (8 bytes, big-endian) followed by its end. Int is the total size, and is the only
-	// result if Delta is 0. If the spans would cover most of the data, Sample sets Found and returns no Rows, and the
-	// caller should read everything. All sizes are estimates.
+	// per SampleInterval bytes on disk, and may pick a span twice. Each of Rows describes a span: the key is its start,
+	// and the value is its size on disk (8 bytes, big-endian) followed by its end. Int is the total size, and is the only
+	// result if the interval is 0. If the spans would cover most of the data, Sample sets Found and returns no Rows, and
+	// the caller should read everything. All sizes are estimates.
 	Sample Kind = 32
 	// AllocateSequence takes up to Allocate.Count values from the counter at Key, which has the format of Increment. It
 	// returns the last value in Int and the number of values in NumKeys. The batch must be non-transactional.
@@ -137,7 +137,7 @@ const (
 	// Purge removes all versions of a prefix of the span [Key, Value), which has been unused since RefreshFrom, or was
 	// never used if that is empty. It returns the key at which to continue in Value. That is Key itself if the keys
 	// have intents, or if RefreshFrom must remain readable; Int then estimates for how many more nanoseconds. If the
-	// span has at most Delta bytes on a range, Purge skips them and leaves them to garbage collection.
+	// span has at most NegligibleBytes on a range, Purge skips them and leaves them to garbage collection.
 	Purge Kind = 34
 	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
 	// Key would. It neither reads, writes nor locks the key.
@@ -228,7 +228,11 @@ type BatchRequest struct {
 }
 
 // Header holds the parameters that apply to all requests of a batch.
+//
+// Its unexported fields are the form in which Mode is sent. They are set only within Append and Unmarshal (mode.go).
 type Header struct {
+	// Mode selects a variant of the batch's reads. All modes but ModePlain require a batch of only reads.
+	Mode Mode
 	// Txn is the transaction, or nil for a non-transactional batch. The sender must not modify it until the response
 	// has arrived. Replicas copy it before they modify it.
 	Txn *Transaction
@@ -249,32 +253,20 @@ type Header struct {
 	CanForwardReadTimestamp bool
 	Gateway                 NodeID
 	// AnyReplica allows a follower read. The router sets it, and only if IsNonLockingRead is true.
-	AnyReplica bool
-	// Coarse allows a batch of non-locking reads to be tracked as one read of its BoundingSpan, which is cheaper than
-	// tracking many keys.
-	Coarse bool
-	// VisibleOnly restricts the locking reads of a batch without writes to the keys that have a value at the read
-	// timestamp. Other keys are neither locked nor waited for, and their newer versions are no conflict. A node that
-	// does not know the field locks more than necessary, which is safe.
-	VisibleOnly bool
-	// IgnoreUpdates, with VisibleOnly, states that a row's key cannot have changed unless the row was deleted. A newer
-	// version is then no conflict for a read with LockKeyShare, which returns the version of its snapshot.
-	IgnoreUpdates bool
-	// Yields marks a request for a lock on an object, such as a table, whose lock keys differ only in their last byte.
-	// The requester can give up its place in the queue and ask again, so it is the first choice to break a deadlock.
-	// See CanYield.
-	Yields bool
+	AnyReplica    bool
+	coarse        bool
+	visibleOnly   bool
+	ignoreUpdates bool
+	yields        bool
 	// GetBytes limits the size of the values that each range returns for a batch of only Gets. Zero means no limit. A
 	// Get past the limit is not evaluated, and its Resume is its key.
 	GetBytes int64
-	// Probe makes the locking reads of a batch without writes acquire no locks. They still wait for conflicting locks and
-	// intents at any timestamp, and fail on newer versions.
-	Probe bool
+	probe    bool
 	// Changes states that the batch locks keys in order to change them, unlike SELECT FOR UPDATE. The checks of unique
-	// keys wait only for such locks. Every exclusive lock counts as one once it has been stored or handed over.
-	Changes bool
-	// AwaitsChanges makes a Probe wait only for intents and for the locks that were taken with Changes.
-	AwaitsChanges bool
+	// keys wait only for such locks. Every exclusive lock counts as one once it has been stored or handed over. It
+	// requires a Mode that takes locks.
+	Changes       bool
+	awaitsChanges bool
 	// TraceParent is the W3C trace context of a batch that belongs to a sampled trace, and is empty otherwise.
 	TraceParent string
 	// SkipAbove, with WaitSkip, makes locking reads omit the keys that have been written since then, instead of failing
@@ -283,18 +275,11 @@ type Header struct {
 	// LockMark labels the locks that the batch takes, for ResolveArgs.Released. An intent replaces a lock in memory
 	// unless that has a lower label, because such a lock must outlast a rollback of the write.
 	LockMark int32
-	// Follows, with VisibleOnly, makes a newer version no conflict for a locking read. The read returns the rows of its
-	// snapshot, and describes in Response.Revisions those that have changed since. It locks the rows that still have
-	// their keys, and forwards the write timestamp above the changes.
-	//
-	// A Get with RefreshFrom continues where a Revision has ended: it locks the row that came to Key at that timestamp
-	// and with the sequence number Delta, and returns only a Revision.
-	Follows bool
+	follows  bool
 	// InOrder marks a batch of locking Gets that must not wait for one key while it holds a later one. A single range
 	// guarantees that. If the batch spans several, it does not wait, and fails with kv.OutOfOrderError instead.
-	InOrder bool
-	// Unchanged makes locking Gets take back Changes for keys that the transaction has locked already.
-	Unchanged bool
+	InOrder   bool
+	unchanged bool
 	// Opens marks the first batch of a transaction if it has a single request. The transaction holds no locks yet, so
 	// the batch may wait for admission.
 	Opens bool
@@ -315,12 +300,13 @@ type Request struct {
 	// is for keys that only ever get one value. Such a Get conflicts with nothing, and is not recorded as a read.
 	Immutable bool
 	// Sequence is the sequence number of a transactional write. A read sees the transaction's own writes up to it.
-	Sequence    int32
-	Key         []byte
-	EndKey      []byte
-	Value       []byte
-	Expected    []byte
-	Delta       int64
+	Sequence int32
+	Key      []byte
+	EndKey   []byte
+	Value    []byte
+	Expected []byte
+	// operand is the numeric argument of some kinds. Only the constructors and accessors in request.go use it.
+	operand     int64
 	RefreshFrom hlc.Timestamp
 	EndTxn      *EndTxnArgs
 	Push        *PushArgs
@@ -456,7 +442,7 @@ type LockWait struct {
 	Strength LockStrength // LockNone for a non-locking read
 	// Companions is Transaction.Companions of the waiter.
 	Companions []TxnMeta
-	// Yields is Header.Yields of the waiting request.
+	// Yields is set if the waiting request has ModeYield.
 	Yields bool
 }
 
@@ -576,7 +562,7 @@ type Response struct {
 	Changes        *Changes
 	// Origin is TxnMeta.Origin of the version that a Get has found.
 	Origin hlc.Timestamp
-	// Revisions is set by a read with Header.Follows.
+	// Revisions is set by a read with ModeFollow.
 	Revisions []Revision
 }
 
@@ -616,8 +602,8 @@ func (m *BatchRequest) Unmarshal(b []byte) error {
 	return d.Err()
 }
 
-// Append appends the encoding of m to b.
-func (m *Header) Append(b []byte) []byte {
+// appendFields appends the encoding of m to b.
+func (m *Header) appendFields(b []byte) []byte {
 	if m.Txn != nil {
 		b = wire.AppendMessage(b, 1, m.Txn.Append)
 	}
@@ -631,27 +617,27 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 9, m.CanForwardReadTimestamp)
 	b = wire.AppendInt(b, 10, int64(m.Gateway))
 	b = wire.AppendBool(b, 11, m.AnyReplica)
-	b = wire.AppendBool(b, 12, m.Coarse)
-	b = wire.AppendBool(b, 13, m.VisibleOnly)
-	b = wire.AppendBool(b, 14, m.IgnoreUpdates)
-	b = wire.AppendBool(b, 15, m.Yields)
+	b = wire.AppendBool(b, 12, m.coarse)
+	b = wire.AppendBool(b, 13, m.visibleOnly)
+	b = wire.AppendBool(b, 14, m.ignoreUpdates)
+	b = wire.AppendBool(b, 15, m.yields)
 	b = wire.AppendInt(b, 16, m.GetBytes)
-	b = wire.AppendBool(b, 17, m.Probe)
+	b = wire.AppendBool(b, 17, m.probe)
 	b = wire.AppendBool(b, 18, m.Changes)
-	b = wire.AppendBool(b, 19, m.AwaitsChanges)
+	b = wire.AppendBool(b, 19, m.awaitsChanges)
 	b = wire.AppendString(b, 20, m.TraceParent)
 	b = wire.AppendTimestamp(b, 21, m.SkipAbove)
 	b = wire.AppendInt(b, 30, int64(m.LockMark))
-	b = wire.AppendBool(b, 31, m.Follows)
+	b = wire.AppendBool(b, 31, m.follows)
 	b = wire.AppendBool(b, 32, m.InOrder)
-	b = wire.AppendBool(b, 33, m.Unchanged)
+	b = wire.AppendBool(b, 33, m.unchanged)
 	b = wire.AppendBool(b, 34, m.Opens)
 	b = wire.AppendInt(b, 35, m.Role)
 	return b
 }
 
-// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
-func (m *Header) Unmarshal(b []byte) error {
+// unmarshalFields decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Header) unmarshalFields(b []byte) error {
 	d := wire.NewDecoder(b)
 	for d.Next() {
 		switch d.Field() {
@@ -679,21 +665,21 @@ func (m *Header) Unmarshal(b []byte) error {
 		case 11:
 			m.AnyReplica = d.Bool()
 		case 12:
-			m.Coarse = d.Bool()
+			m.coarse = d.Bool()
 		case 13:
-			m.VisibleOnly = d.Bool()
+			m.visibleOnly = d.Bool()
 		case 14:
-			m.IgnoreUpdates = d.Bool()
+			m.ignoreUpdates = d.Bool()
 		case 15:
-			m.Yields = d.Bool()
+			m.yields = d.Bool()
 		case 16:
 			m.GetBytes = d.Int()
 		case 17:
-			m.Probe = d.Bool()
+			m.probe = d.Bool()
 		case 18:
 			m.Changes = d.Bool()
 		case 19:
-			m.AwaitsChanges = d.Bool()
+			m.awaitsChanges = d.Bool()
 		case 20:
 			m.TraceParent = string(d.Bytes())
 		case 21:
@@ -701,11 +687,11 @@ func (m *Header) Unmarshal(b []byte) error {
 		case 30:
 			m.LockMark = int32(d.Int())
 		case 31:
-			m.Follows = d.Bool()
+			m.follows = d.Bool()
 		case 32:
 			m.InOrder = d.Bool()
 		case 33:
-			m.Unchanged = d.Bool()
+			m.unchanged = d.Bool()
 		case 34:
 			m.Opens = d.Bool()
 		case 35:
@@ -727,7 +713,7 @@ func (m *Request) Append(b []byte) []byte {
 	b = wire.AppendBytes(b, 6, m.EndKey)
 	b = wire.AppendBytes(b, 7, m.Value)
 	b = wire.AppendBytes(b, 8, m.Expected)
-	b = wire.AppendInt(b, 9, m.Delta)
+	b = wire.AppendInt(b, 9, m.operand)
 	b = wire.AppendTimestamp(b, 10, m.RefreshFrom)
 	if m.EndTxn != nil {
 		b = wire.AppendMessage(b, 11, m.EndTxn.Append)
@@ -783,7 +769,7 @@ func (m *Request) Unmarshal(b []byte) error {
 		case 8:
 			m.Expected = d.Bytes()
 		case 9:
-			m.Delta = d.Int()
+			m.operand = d.Int()
 		case 10:
 			m.RefreshFrom = d.Timestamp()
 		case 11:

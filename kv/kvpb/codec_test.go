@@ -54,7 +54,16 @@ func fill(r *rand.Rand, v reflect.Value) {
 		fill(r, v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			fill(r, v.Field(i))
+			if v.Field(i).CanSet() {
+				fill(r, v.Field(i))
+			}
+		}
+		switch m := v.Addr().Interface().(type) {
+		case *Header:
+			m.Mode = Mode(r.IntN(int(ModeInvalid)))
+			m.Changes = m.Mode.AllowsChanges()
+		case *Request:
+			m.operand = r.Int64() | 1
 		}
 	default:
 		panic("no random value for " + v.Type().String())
@@ -94,6 +103,11 @@ func TestGoldenEncodings(t *testing.T) {
 		want := reflect.New(types[name]).Interface().(message)
 		if err := json.Unmarshal([]byte(value), want); err != nil {
 			t.Fatalf("%s: %v", name, err)
+		}
+		if b, ok := want.(*BatchRequest); ok { // Package json cannot set an unexported field.
+			var operands struct{ Requests []struct{ Delta int64 } }
+			_ = json.Unmarshal([]byte(value), &operands)
+			b.Requests[0].operand = operands.Requests[0].Delta
 		}
 		if detail, ok := want.(error); ok {
 			want = &Error{Detail: detail, Index: -1}

@@ -91,7 +91,7 @@ func TestEvictionDuringRequests(t *testing.T) {
 			adding.Go(func() {
 				for range increments {
 					_, err := n.router.Send(ctx, &kvpb.BatchRequest{
-						Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}},
+						Requests: []kvpb.Request{kvpb.IncrementRequest([]byte("\x04n"), 1)},
 					})
 					if err != nil {
 						c.t.Error(err)
@@ -103,7 +103,7 @@ func TestEvictionDuringRequests(t *testing.T) {
 		done.Store(true)
 		letting.Wait()
 		response, err := n.router.Send(ctx, &kvpb.BatchRequest{
-			Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}},
+			Requests: []kvpb.Request{kvpb.IncrementRequest([]byte("\x04n"), 1)},
 		})
 		if err != nil || response.Responses[0].Int != clients*increments+1 {
 			c.t.Errorf("%+v, %v", response, err)

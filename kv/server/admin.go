@@ -308,7 +308,7 @@ func (s *Server) allocateRangeID(ctx context.Context) (kvpb.RangeID, error) {
 // reserveRangeIDs skips some IDs in the cluster's counter, takes the next rangeIDsAtOnce and returns the first of them.
 func (s *Server) reserveRangeIDs(ctx context.Context, skip int64) (kvpb.RangeID, error) {
 	response, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node},
-		Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: keys.RangeIDAllocator, Delta: skip + rangeIDsAtOnce}}})
+		Requests: []kvpb.Request{kvpb.IncrementRequest(keys.RangeIDAllocator, skip+rangeIDsAtOnce)}})
 	if err != nil {
 		return 0, err
 	}

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"sort"
 
@@ -63,6 +64,10 @@ func malformed(message string) error { return &kvpb.RequestError{Message: messag
 
 func inspectBatch(b *kvpb.BatchRequest) batchInfo {
 	var s batchInfo
+	s.err = checkHeader(b)
+	if s.err != nil {
+		return s
+	}
 	for i := range b.Requests {
 		r := &b.Requests[i]
 		if err := s.add(b, r, i); err != nil {
@@ -76,6 +81,44 @@ func inspectBatch(b *kvpb.BatchRequest) batchInfo {
 		s.lastKey = lastLookup(b.Requests)
 	}
 	return s
+}
+
+// checkHeader refuses a header whose options contradict each other or the batch's requests.
+func checkHeader(b *kvpb.BatchRequest) error {
+	switch {
+	case b.Mode >= kvpb.ModeInvalid:
+		return malformed("the options of the batch's reads contradict each other")
+	case b.Changes && !b.Mode.AllowsChanges():
+		return malformed(fmt.Sprintf("a batch in the mode %s cannot lock keys in order to change them", b.Mode))
+	case b.Txn == nil && (b.CanForwardReadTimestamp || b.Changes || b.Opens):
+		return malformed("a non-transactional batch has the options of a transaction")
+	case b.AnyReplica && !b.IsNonLockingRead():
+		return malformed("a follower read must consist of non-locking reads")
+	}
+	for i := range b.Requests {
+		r := &b.Requests[i]
+		if !fitsMode(r, b.Mode) {
+			return &requestError{i, malformed(fmt.Sprintf("the request is not allowed in the mode %s", b.Mode))}
+		}
+		if b.InOrder && (r.Kind != kvpb.Get || r.Lock == kvpb.LockNone) {
+			return &requestError{i, malformed("only locking Gets can be in order")}
+		}
+	}
+	return nil
+}
+
+// fitsMode reports whether a batch in the given mode may contain r.
+func fitsMode(r *kvpb.Request, mode kvpb.Mode) bool {
+	switch {
+	case r.IsFollow() && mode != kvpb.ModeFollow:
+		return false
+	case mode == kvpb.ModePlain:
+		return true
+	case mode == kvpb.ModeCoarse:
+		return isRead(r.Kind) && r.Lock == kvpb.LockNone
+	default:
+		return isRead(r.Kind) && r.Lock != kvpb.LockNone
+	}
 }
 
 // lastLookup returns the highest key whose versions the requests look up, or nil if there is none.
@@ -289,9 +332,10 @@ func (x *execution) declare() {
 	clear(q.Locks)
 	q.Latches = slices.Grow(q.Latches[:0], len(x.batch.Requests))
 	q.Locks = slices.Grow(q.Locks[:0], len(x.batch.Requests))
-	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
-	q.AwaitsChanges, q.ReadOnly, q.SkipsWriters = x.batch.AwaitsChanges, !x.info.writes, x.skipsWriters()
-	q.Reserves = q.ReadOnly && !x.batch.Probe && q.Wait == kvpb.WaitBlock
+	q.Txn, q.Wait, q.LockTimeout = x.txn, x.batch.Wait, x.batch.LockTimeout
+	q.Yields, q.AwaitsChanges = x.batch.Mode == kvpb.ModeYield, x.batch.Mode == kvpb.ModeAwaitChanges
+	q.ReadOnly, q.SkipsWriters = !x.info.writes, x.skipsWriters()
+	q.Reserves = q.ReadOnly && !x.batch.Mode.IsProbe() && q.Wait == kvpb.WaitBlock
 	// A pushed transaction must also be moved out of the uncertainty interval.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {
@@ -322,7 +366,9 @@ func (x *execution) skipsWriters() bool {
 		})
 }
 
-func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.IsNonLockingRead() }
+func (x *execution) isCoarse() bool {
+	return x.batch.Mode == kvpb.ModeCoarse && x.batch.IsNonLockingRead()
+}
 
 func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span kvpb.Span) {
 	latch := func(span kvpb.Span, write bool, ts hlc.Timestamp) {

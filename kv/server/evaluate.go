@@ -176,7 +176,7 @@ func (x *execution) readOnly() (err error) {
 			continue
 		}
 		var err error
-		if r := &x.batch.Requests[i]; x.visibleOnly(r) {
+		if x.batch.Mode.IsVisibleOnly() {
 			err = x.lockVisible(i)
 		} else if err = x.read(i); x.bounded() && x.meetsLock(i, err) {
 			err = errMetLock
@@ -198,7 +198,7 @@ func (x *execution) readOnly() (err error) {
 		x.assertRead()
 	}
 	x.noteReads()
-	if !x.batch.Probe {
+	if !x.batch.Mode.IsProbe() {
 		x.takeLocks()
 	}
 	return nil
@@ -208,7 +208,7 @@ func (x *execution) readOnly() (err error) {
 // that has succeeded. Otherwise the caller evaluates them in their own order, which decides the error.
 func (x *execution) getInKeyOrder() bool {
 	requests := x.batch.Requests
-	if x.info.lastKey == nil || x.info.ascending || x.batch.VisibleOnly || x.batch.Wait == kvpb.WaitSkip {
+	if x.info.lastKey == nil || x.info.ascending || x.batch.Mode.IsVisibleOnly() || x.batch.Wait == kvpb.WaitSkip {
 		return false
 	}
 	var gotBytes int64
@@ -255,7 +255,7 @@ func (x *execution) bounded() bool {
 // meetsLocksLate reports whether a read declares only the locks that an earlier evaluation has met (x.met), instead
 // of all the locks in its span.
 func (x *execution) meetsLocksLate(r *kvpb.Request) bool {
-	if x.visibleOnly(r) {
+	if x.batch.Mode.IsVisibleOnly() {
 		return x.batch.Wait != kvpb.WaitSkip
 	}
 	return x.bounded() && len(r.EndKey) > 0
@@ -300,7 +300,7 @@ func (x *execution) meetsLock(i int, err error) bool {
 // transaction cannot retry, so it gets no lock.
 func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 	r := &x.batch.Requests[i]
-	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Probe ||
+	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Mode.IsProbe() ||
 		x.batch.Wait == kvpb.WaitSkip {
 		return nil
 	}
@@ -308,7 +308,7 @@ func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 		// The scan is evaluated again here, and may then not return the row. The coordinator would never release it.
 		return nil
 	}
-	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
+	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.Mode.IsVisibleOnly()) {
 		if old.Deleted || !r.IfAbsent {
 			x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock})
 		}
@@ -334,7 +334,7 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 	}
 	switch {
 	case x.batch.Wait != kvpb.WaitSkip || x.guard == nil:
-	case r.Lock != kvpb.LockNone || x.batch.VisibleOnly:
+	case r.Lock != kvpb.LockNone || x.batch.Mode.IsVisibleOnly():
 		x.reads.Skip, x.reads.SkipIntent, x.reads.SkipAbove = x.skipper(), x.guard.NoteSkipped, x.batch.SkipAbove
 	case x.request.SkipsWriters:
 		x.reads.Skip = x.skipper()
@@ -451,8 +451,9 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 			return err
 		}
 	}
-	if x.bound(o); r.Delta > 0 {
-		o.MaxKeys = min(cmp.Or(o.MaxKeys, r.Delta), r.Delta)
+	x.bound(o)
+	if limit := r.RowLimit(); limit > 0 {
+		o.MaxKeys = min(cmp.Or(o.MaxKeys, limit), limit)
 	}
 	found, err := x.reader.Scan(span, r.Kind == kvpb.ReverseScan, o)
 	if err != nil {
@@ -524,7 +525,7 @@ func (x *execution) takeLocks() {
 	if faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded() {
 		return
 	}
-	if x.batch.Unchanged {
+	if x.batch.Mode == kvpb.ModeUnchanged {
 		for _, l := range locked {
 			x.replica.locks.LeftUnchanged(x.id, l.key)
 		}
@@ -899,7 +900,7 @@ func (x *execution) evaluate(i int) (err error) {
 		a.Found, err = w.Delete(r.Key, r.Sequence)
 		return err
 	case kvpb.Increment:
-		a.Int, err = w.Increment(r.Key, r.Delta, r.Sequence)
+		a.Int, err = w.Increment(r.Key, r.Delta(), r.Sequence)
 		return err
 	case kvpb.AllocateSequence:
 		return x.allocateSequence(r, a)

@@ -25,7 +25,7 @@ import (
 // because requests will name its span.
 func (x *execution) grant(response *kvpb.BatchResponse) {
 	locked, renews := x.effects.locked, x.batch.Requests[0].Kind == kvpb.RenewLocks
-	if !renews && (len(locked) == 0 || x.batch.Probe) {
+	if !renews && (len(locked) == 0 || x.batch.Mode.IsProbe()) {
 		return
 	}
 	s, d := x.server, x.replica.raft.Descriptor()

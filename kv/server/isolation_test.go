@@ -124,9 +124,11 @@ func TestLockingAChangedRow(t *testing.T) {
 		w.write("\x04b", "2") // Prevent a refresh of the statement's reads.
 		w.write("\x04a", "2")
 		follows := w.level == kvpb.ReadCommitted
-		got, err := x.Send(w.ctx, &txn.Batch{
-			Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}, VisibleOnly: true, Follows: follows,
-		})
+		b := &txn.Batch{Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}, Mode: kvpb.ModeVisible}
+		if follows {
+			b.Mode = kvpb.ModeFollow
+		}
+		got, err := x.Send(w.ctx, b)
 		if !follows {
 			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); !ok || retry.Reason != kvpb.RetryUpdated {
 				w.t.Fatalf("got %v", err)

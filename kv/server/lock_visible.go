@@ -8,20 +8,14 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// visibleOnly reports whether r is a locking read that concerns only the keys that its snapshot shows. See
-// kvpb.Header.VisibleOnly.
-func (x *execution) visibleOnly(r *kvpb.Request) bool {
-	return x.batch.VisibleOnly && r.Lock != kvpb.LockNone && !x.info.writes
-}
-
-// lockVisible evaluates a locking read under VisibleOnly. It returns errMetLock if the request must first wait for
-// the lock on one of the keys that it found.
+// lockVisible evaluates a locking read in a mode that concerns only visible keys. It returns errMetLock if the request
+// must first wait for the lock on one of the keys that it found.
 func (x *execution) lockVisible(i int) error {
 	r, a := &x.batch.Requests[i], &x.answers[i]
 	first := len(x.effects.locked)
 	var err error
-	if x.batch.Follows && r.Kind == kvpb.Get && !r.RefreshFrom.IsEmpty() {
-		_, err = x.follow(r, a, r.Key, r.RefreshFrom, int32(r.Delta))
+	if r.IsFollow() {
+		_, err = x.follow(r, a, r.Key, r.RefreshFrom, r.FollowedSequence())
 	} else {
 		err = x.read(i)
 		if errors.As(err, new(*kvpb.WriteTooOldError)) || errors.As(err, new(*kvpb.LockConflictError)) {
@@ -45,7 +39,7 @@ func (x *execution) lockVisible(i int) error {
 			x.effects.locked, err = x.effects.locked[:n], errMetLock
 		}
 	}
-	if x.batch.Follows && (err == errMetLock || errors.As(err, new(*kvpb.LockConflictError))) {
+	if x.batch.Mode == kvpb.ModeFollow && (err == errMetLock || errors.As(err, new(*kvpb.LockConflictError))) {
 		// Lock the earlier rows before waiting, as PostgreSQL does. A large batch then makes progress with each wait.
 		if err := x.meetStoredLocks(); err != nil {
 			return err
@@ -65,11 +59,11 @@ func (x *execution) lockAfterReading(r *kvpb.Request, a *kvpb.Response) error {
 	plain.Lock, *a = kvpb.LockNone, kvpb.Response{}
 	lock := func(key []byte) (returned bool, err error) {
 		value, _, err := x.reader.Get(key, x.readOptions(r))
-		if x.batch.Follows && errors.As(err, new(*kvpb.WriteTooOldError)) {
+		if x.batch.Mode == kvpb.ModeFollow && errors.As(err, new(*kvpb.WriteTooOldError)) {
 			return x.follow(r, a, key, x.readAt, 0)
 		}
 		if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && r.Lock == kvpb.LockKeyShare &&
-			x.batch.IgnoreUpdates {
+			x.batch.Mode == kvpb.ModeIgnoreUpdates {
 			if old.Deleted || x.reader.RefreshExistence(key, x.id, x.readAt, old.Actual) != nil {
 				return false, err
 			}

@@ -237,7 +237,7 @@ func (x *execution) scansMeetStoredLocks() (err error) {
 	err = x.closeStored(nil) // See meetStoredLocks.
 	for i := 0; i < len(x.batch.Requests) && err == nil; i++ {
 		r := &x.batch.Requests[i]
-		if !isRead(r.Kind) || r.Kind == kvpb.Get || r.Lock == kvpb.LockNone || x.visibleOnly(r) {
+		if !isRead(r.Kind) || r.Kind == kvpb.Get || r.Lock == kvpb.LockNone || x.batch.Mode.IsVisibleOnly() {
 			continue
 		}
 		if span := scanned(r, &x.answers[i]); bytes.Compare(span.Key, span.EndKey) < 0 {

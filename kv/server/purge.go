@@ -33,7 +33,7 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 	if err := s.checkBounds(r.raft.Descriptor(), b); err != nil {
 		return err
 	}
-	negligible, err := mvcc.HasAtMost(s.Engines.State, part, q.Delta)
+	negligible, err := mvcc.HasAtMost(s.Engines.State, part, q.NegligibleBytes())
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,8 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 		return err
 	}
 	a.Int = int64(size)
-	if q.Delta <= 0 {
+	interval := q.SampleInterval()
+	if interval <= 0 {
 		return nil
 	}
 	onDisk := a.Int
@@ -48,11 +49,11 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	}
 	compressed := float64(onDisk) / float64(max(rangeBytes, 1))
 	part := max(1024, uint64(samplePart*min(compressed, 1)))
-	if uint64(q.Delta) < 2*part {
+	if uint64(interval) < 2*part {
 		a.Found = true
 		return nil
 	}
-	parts, err := mvcc.Sample(usage, start, end, part, uint64(q.Delta))
+	parts, err := mvcc.Sample(usage, start, end, part, uint64(interval))
 	if err != nil {
 		return err
 	}

@@ -369,7 +369,7 @@ func TestIncrementAndConditions(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		for i := range 10 {
 			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
-				Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x03n"), Delta: 2}},
+				Requests: []kvpb.Request{kvpb.IncrementRequest([]byte("\x03n"), 2)},
 			}))
 			if r.Responses[0].Int != int64(2*i+2) {
 				c.t.Fatal(r.Responses[0].Int)

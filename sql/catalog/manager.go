@@ -447,7 +447,7 @@ func (m *Manager) newID(ctx context.Context) (ID, error) {
 	m.mu.Unlock()
 	if empty {
 		response, err := advanceCounter(ctx, m.config.DB.NonTransactional(),
-			kvpb.Request{Kind: kvpb.Increment, Key: keys.DescriptorIDAllocator, Delta: block})
+			kvpb.IncrementRequest(keys.DescriptorIDAllocator, block))
 		if err != nil {
 			return 0, err
 		}

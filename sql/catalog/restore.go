@@ -27,9 +27,9 @@ func (m *Manager) ReserveOIDs(ctx context.Context, im Image) (bool, error) {
 	if before, err := advanceCounter(ctx, sender, r); err != nil || before.Int != 0 {
 		return false, err
 	}
-	r.Delta = int64(highest-FirstUserID) + 1
+	r = kvpb.IncrementRequest(r.Key, int64(highest-FirstUserID)+1)
 	after, err := advanceCounter(ctx, sender, r)
-	return err == nil && after.Int == r.Delta, err
+	return err == nil && after.Int == r.Delta(), err
 }
 
 // RaiseTransactionIDs makes the counter of transaction IDs at least as high as least, and returns its value.
@@ -39,9 +39,10 @@ func (m *Manager) RaiseTransactionIDs(ctx context.Context, least int64) (int64, 
 		if err != nil {
 			return 0, err
 		}
-		if r.Delta = least - now.Int; r.Delta <= 0 {
+		if least <= now.Int {
 			return now.Int, nil
 		}
+		r = kvpb.IncrementRequest(r.Key, least-now.Int)
 	}
 }
 

@@ -20,7 +20,7 @@ func (s *losingSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchRes
 
 // TestLostCounterResponse checks that nextval never reports an unknown outcome (40003), which is for commits.
 func TestLostCounterResponse(t *testing.T) {
-	request := kvpb.Request{Kind: kvpb.Increment, Delta: 1}
+	request := kvpb.IncrementRequest(nil, 1)
 	if response, err := advanceCounter(t.Context(), &losingSender{lose: 1}, request); err != nil || response.Int != 2 {
 		t.Errorf("after one lost answer: got %v, %v", response, err)
 	}

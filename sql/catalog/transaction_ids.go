@@ -165,7 +165,7 @@ func (t *TransactionIDs) request(size uint64) {
 			spare = size
 		}
 	}
-	r := kvpb.Request{Kind: kvpb.Increment, Key: keys.TransactionIDAllocator, Delta: int64(spare + size)}
+	r := kvpb.IncrementRequest(keys.TransactionIDAllocator, int64(spare+size))
 	t.running.Go(func() {
 		for {
 			if response, err := advanceCounter(t.ctx, t.sender, r); err == nil {

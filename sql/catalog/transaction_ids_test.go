@@ -23,7 +23,7 @@ func (c *slowCounter) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 	if time.Sleep(time.Millisecond); c.unavailable.Load() {
 		return nil, errors.New("unavailable")
 	}
-	return &kvpb.BatchResponse{Responses: []kvpb.Response{{Int: c.value.Add(b.Requests[0].Delta)}}}, nil
+	return &kvpb.BatchResponse{Responses: []kvpb.Response{{Int: c.value.Add(b.Requests[0].Delta())}}}, nil
 }
 
 func TestTransactionIDs(t *testing.T) {

@@ -58,7 +58,7 @@ func (t *TransactionIDs) End(id uint64, at hlc.Timestamp) {
 
 // Ceiling returns a number above all that any node has reserved, and not above those that it will reserve.
 func (t *TransactionIDs) Ceiling(ctx context.Context) (uint64, error) {
-	r := kvpb.Request{Kind: kvpb.Increment, Key: keys.TransactionIDAllocator, Delta: FrozenTransactionID + 1}
+	r := kvpb.IncrementRequest(keys.TransactionIDAllocator, FrozenTransactionID+1)
 	response, err := advanceCounter(ctx, t.sender, r)
 	if err != nil {
 		return 0, err

@@ -119,9 +119,13 @@ func (c *ExclusionChecker) decode(ctx context.Context, key, value []byte, latest
 // of the keys, unlike ordinary reads. They take no part in the validation of a SERIALIZABLE transaction, because a row
 // that a later writer adds is for that writer to check.
 func (c *ExclusionChecker) send(ctx context.Context, b *txn.Batch, latest bool) ([]kvpb.Response, error) {
-	b.Latest, b.Untracked, b.Probe, b.AllWrites, b.LockTimeout = latest, latest, latest, true, c.rt.env.LockTimeout
-	for i := 0; latest && i < len(b.Requests); i++ {
-		b.Requests[i].Lock = kvpb.LockShare
+	b.Latest, b.Untracked, b.AllWrites, b.LockTimeout = latest, latest, true, c.rt.env.LockTimeout
+	b.Mode = kvpb.ModePlain
+	if latest {
+		b.Mode = kvpb.ModeProbe
+		for i := range b.Requests {
+			b.Requests[i].Lock = kvpb.LockShare
+		}
 	}
 	return c.rt.send(ctx, b)
 }

@@ -313,12 +313,14 @@ func (k *keyChecks) get(
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
 	batch.Blind = lock == kvpb.LockKeyShare && k.rt.mayReadBlindly(t)
 	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
-	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()
+	if lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak() {
+		batch.Mode = kvpb.ModeVisible
+	}
 	isStable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak() && !t.IsPartition()
 	if lock == kvpb.LockKeyShare && (isStable || k.rt.env.Txn.IsBackdated()) && !inIndexAfterSnapshot(t, keys) {
 		// A referenced row must be in the snapshot and must not have been deleted since. PostgreSQL makes an exception
 		// for partitioned tables too, and the snapshot cannot read a newer index.
-		batch.Latest, batch.VisibleOnly, batch.IgnoreUpdates = false, true, true
+		batch.Latest, batch.Mode = false, kvpb.ModeIgnoreUpdates
 	}
 	for first := 0; first < len(keys); first += maxGets {
 		part := keys[first:min(first+maxGets, len(keys))]

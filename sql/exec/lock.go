@@ -38,8 +38,10 @@ func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
 
 // send locks keys, and calls visit with the position and the value of each row that was neither deleted nor skipped.
 func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, value []byte) error) error {
-	k.batch.IgnoreUpdates = lockIgnoresUpdates(k.table, k.lock.Strength)
-	k.batch.VisibleOnly = k.batch.IgnoreUpdates
+	k.batch.Mode = kvpb.ModePlain
+	if lockIgnoresUpdates(k.table, k.lock.Strength) {
+		k.batch.Mode = kvpb.ModeIgnoreUpdates
+	}
 	return k.get(ctx, keys, func(i int, r *kvpb.Response) error { return visit(i, r.Value) })
 }
 
@@ -360,7 +362,7 @@ func (rt *runtime) sendUnchanged(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b := txn.Batch{Unchanged: true, Latest: rt.env.Isolation.IsWeak(), Untracked: true}
+	b := txn.Batch{Mode: kvpb.ModeUnchanged, Latest: rt.env.Isolation.IsWeak(), Untracked: true}
 	for i, key := range rowKeys {
 		if written == nil || !written[i] {
 			b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Get, Lock: kvpb.LockNoKeyUpdate, Key: key})

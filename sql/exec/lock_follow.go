@@ -36,7 +36,7 @@ type lockedRow struct {
 // lockNewest locks the newest versions of the rows that have the given keys in the snapshot. It calls visit with the
 // position of each row that SKIP LOCKED does not omit. It fails with 40001 if a row has moved to another partition.
 func (k *rowLocker) lockNewest(ctx context.Context, keys [][]byte, visit func(i int, v lockedRow) error) error {
-	k.batch.VisibleOnly, k.batch.Follows = true, true
+	k.batch.Mode = kvpb.ModeFollow
 	return k.get(ctx, keys, func(i int, r *kvpb.Response) error {
 		read := lockedRow{locker: k, key: keys[i], value: r.Value}
 		if len(r.Revisions) == 0 {
@@ -68,11 +68,8 @@ func (k *rowLocker) follow(ctx context.Context, r kvpb.Revision) (_ lockedRow, s
 				"tuple to be locked was already moved to another partition due to concurrent update")
 		}
 		responses, err := k.rt.send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{
-				Kind: kvpb.Get, Lock: k.lock.Strength, Key: r.Successor, RefreshFrom: r.Timestamp,
-				Delta: int64(r.Sequence),
-			}},
-			VisibleOnly: true, Follows: true, Wait: k.lock.Wait, LockTimeout: k.rt.env.LockTimeout,
+			Requests: []kvpb.Request{kvpb.FollowRequest(r, k.lock.Strength)},
+			Mode:     kvpb.ModeFollow, Wait: k.lock.Wait, LockTimeout: k.rt.env.LockTimeout,
 		})
 		if err != nil || len(responses[0].Revisions) == 0 {
 			return lockedRow{}, true, lockError(err, k.table)

@@ -30,7 +30,7 @@ func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 	responses, err := rt.env.Txn.Send(ctx, b)
 	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. One that
 	// follows rows leaves that to recheckingLock, which knows their new keys.
-	if err != nil || !rt.mayMeetModified() || b.AllWrites || b.Follows || len(b.Requests) == 0 ||
+	if err != nil || !rt.mayMeetModified() || b.AllWrites || b.Mode == kvpb.ModeFollow || len(b.Requests) == 0 ||
 		!isLockingRead(&b.Requests[0]) {
 		return responses, err
 	}

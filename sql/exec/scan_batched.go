@@ -186,10 +186,8 @@ func (r *batchedReads) read(ctx context.Context, spans []keySpan, limit int64) (
 			return nil, nil, nil // The limits of a batch apply either to Gets or to scans.
 		case s.end == nil:
 			b.GetBytes = most
-		case f.reverse:
-			q.Kind, q.EndKey, q.Delta = kvpb.ReverseScan, s.end, limit
 		default:
-			q.Kind, q.EndKey, q.Delta = kvpb.Scan, s.end, limit
+			*q = kvpb.LimitedScanRequest(kvpb.Span{Key: s.start, EndKey: s.end}, f.reverse, limit)
 		}
 	}
 	responses, err := f.send(f.measured(ctx), b)

@@ -48,7 +48,7 @@ type fetcher struct {
 	statementRows, filtered bool
 	// blind is set for the result of counterScan.
 	blind bool
-	// revisions, if set, makes a locking read follow changed rows (see kvpb.Header.Follows), and receives them.
+	// revisions, if set, makes a locking read follow changed rows (see kvpb.ModeFollow), and receives them.
 	revisions revisions
 	// pace limits the size of a page in a locking read, so that the fetcher does not lock rows that the query's
 	// consumer may never read.
@@ -252,15 +252,8 @@ func (f *fetcher) prepare() {
 	case f.fragment != nil:
 		limit = 1 // fragment results and pages must not be mixed
 	}
-	strength := f.lock.Strength
-	f.batch.IgnoreUpdates = f.statementRows && lockIgnoresUpdates(f.table, strength)
-	f.batch.VisibleOnly = f.batch.IgnoreUpdates ||
-		strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
-	if f.batch.VisibleOnly && f.filtered {
-		strength, f.batch.VisibleOnly = kvpb.LockNone, false
-	}
-	f.batch.Blind = f.blind && f.rt.mayReadBlindly(f.table)
-	f.batch.Follows = f.revisions != nil && strength != kvpb.LockNone
+	strength, mode := f.locking()
+	f.batch.Mode, f.batch.Blind = mode, f.blind && f.rt.mayReadBlindly(f.table)
 	wanted, throttled := f.pace.rows(), f.rt.isThrottled()
 	if throttled {
 		wanted = min(wanted, throttledPageRows)
@@ -461,4 +454,25 @@ func lockError(err error, t *catalog.Table) error {
 		return pgerror.New(pgerror.LockNotAvailable, "canceling statement due to lock timeout").WithCause(err)
 	}
 	return pgerror.Newf(pgerror.LockNotAvailable, "could not obtain lock on row in relation %q", t.Name).WithCause(err)
+}
+
+// locking returns the lock strength and the mode of the fetcher's requests.
+func (f *fetcher) locking() (kvpb.LockStrength, kvpb.Mode) {
+	strength := f.lock.Strength
+	if strength == kvpb.LockNone || !f.statementRows {
+		return strength, kvpb.ModePlain
+	}
+	ignoresUpdates := lockIgnoresUpdates(f.table, strength)
+	switch {
+	case !ignoresUpdates && !f.rt.env.Isolation.IsWeak():
+		return strength, kvpb.ModePlain
+	case f.filtered:
+		return kvpb.LockNone, kvpb.ModePlain
+	case f.revisions != nil:
+		return strength, kvpb.ModeFollow
+	case ignoresUpdates:
+		return strength, kvpb.ModeIgnoreUpdates
+	default:
+		return strength, kvpb.ModeVisible
+	}
 }

@@ -709,7 +709,7 @@ func (w *tableWriter) sendChecked(ctx context.Context) error {
 
 // awaitChanges waits for the other transactions that are changing the rows with the given primary keys.
 func (w *tableWriter) awaitChanges(ctx context.Context, rowKeys ...[]byte) error {
-	b := txn.Batch{AwaitsChanges: true, Latest: true, Untracked: true, LockTimeout: w.rt.env.LockTimeout}
+	b := txn.Batch{Mode: kvpb.ModeAwaitChanges, Latest: true, Untracked: true, LockTimeout: w.rt.env.LockTimeout}
 	for _, key := range rowKeys {
 		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
 	}

@@ -20,7 +20,7 @@ func (u *upsert) lockFreeKeys(ctx context.Context) error {
 	if err := u.read(ctx, u.keys, kvpb.LockNone); err != nil {
 		return err
 	}
-	if u.batch.AwaitsChanges {
+	if u.batch.Mode == kvpb.ModeAwaitChanges {
 		_, unread, err := u.owners()
 		if err == nil && len(unread) > 0 {
 			err = u.awaitOwners(ctx, unread)
@@ -77,7 +77,7 @@ func (u *upsert) lockEntriesFirst(ctx context.Context) (unwanted [][]byte, _ err
 	err := u.sendRead(ctx)
 	if u.wasRefused(err) {
 		u.prepareRead(u.keys, kvpb.LockNone)
-		u.batch.AwaitsChanges, u.batch.Untracked = false, true // lockRowsFirst reads the entries again.
+		u.batch.Mode, u.batch.Untracked = kvpb.ModePlain, true // lockRowsFirst reads the entries again.
 		return u.withArbiterKeys(nil), lockError(u.sendRead(ctx), u.table)
 	}
 	if err != nil {
@@ -118,7 +118,7 @@ func (u *upsert) lockRowsFirst(ctx context.Context) (unwanted [][]byte, _ error)
 		return nil, err
 	}
 	u.prepareRead(u.keys, kvpb.LockNone)
-	u.batch.AwaitsChanges = false // Another upsert may hold an entry until it finds the row locked.
+	u.batch.Mode = kvpb.ModePlain // Another upsert may hold an entry until it finds the row locked.
 	if err := u.sendRead(ctx); err != nil {
 		return nil, lockError(err, u.table)
 	}
@@ -164,7 +164,9 @@ func (u *upsert) prepareRead(keys [][]byte, lock kvpb.LockStrength) {
 	u.batch = txn.Batch{Requests: u.batch.Requests[:0], LockTimeout: env.LockTimeout, AllWrites: true,
 		Latest: env.Isolation == kvpb.ReadCommitted || stable}
 	// DO NOTHING waits for a transaction that is changing the conflicting row, unless it can be ordered before it.
-	u.batch.AwaitsChanges = u.batch.Latest && lock == kvpb.LockNone
+	if u.batch.Latest && lock == kvpb.LockNone {
+		u.batch.Mode = kvpb.ModeAwaitChanges
+	}
 	for _, key := range keys {
 		if key != nil {
 			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key})

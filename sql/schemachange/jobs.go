@@ -182,10 +182,11 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 			}
 			progress.Key, progress.Emptied = rest.Key, bytes.Equal(next, rest.EndKey)
 		}
-		purge := kvpb.Request{Kind: kvpb.Purge, Key: progress.Key, Value: rest.EndKey, RefreshFrom: progress.Since}
+		var negligibleBytes int64
 		if progress.Emptied {
-			purge.Delta = smallSpanBytes
+			negligibleBytes = smallSpanBytes
 		}
+		purge := kvpb.PurgeRequest(kvpb.Span{Key: progress.Key, EndKey: rest.EndKey}, progress.Since, negligibleBytes)
 		next, wait, err := purgeSome(ctx, db, purge)
 		if err != nil {
 			return err

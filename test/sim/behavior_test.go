@@ -145,7 +145,7 @@ func TestConditionsAndCounters(t *testing.T) {
 			if err := x.Rollback(ctx); err != nil {
 				t.Fatal(err)
 			}
-			add := kvpb.Request{Kind: kvpb.Increment, Key: []byte("\x04zz"), Delta: 2}
+			add := kvpb.IncrementRequest([]byte("\x04zz"), 2)
 			x = db.Begin(txn.Options{})
 			r, err := x.Send(ctx, &txn.Batch{
 				Commit: commit, Requests: []kvpb.Request{add, add, condition("a6", "", "6")},

@@ -154,7 +154,7 @@ func visitWithPrevious(
 	ctx context.Context, db *txn.DB, changes []kvpb.Change, at hlc.Timestamp, visit func(*kvpb.Change) error,
 ) error {
 	for len(changes) > 0 {
-		b := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: at, GetBytes: pageBytes, Coarse: true}}
+		b := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: at, GetBytes: pageBytes, Mode: kvpb.ModeCoarse}}
 		for _, c := range changes[:min(len(changes), maxLookups)] {
 			b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Get, Key: c.Key})
 		}

@@ -76,8 +76,9 @@ func (s *Service) runProbes(ctx context.Context, probes []probe, since, until hl
 		sent := probes[:min(len(probes), probesPerBatch)]
 		batch := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: until, Gateway: s.node.ID}}
 		for _, p := range sent {
-			batch.Requests = append(batch.Requests,
-				kvpb.Request{Kind: kvpb.Scan, Key: p.span.Key, EndKey: p.span.EndKey, RefreshFrom: since, Delta: 1})
+			scan := kvpb.LimitedScanRequest(p.span, false, 1)
+			scan.RefreshFrom = since
+			batch.Requests = append(batch.Requests, scan)
 		}
 		response, err := s.node.DB.NonTransactional().Send(ctx, batch)
 		if err != nil {

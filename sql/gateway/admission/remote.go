@@ -54,7 +54,7 @@ func (r *Remote) controllerOf(b *kvpb.BatchRequest) *Controller {
 	if len(b.Requests) == 0 {
 		return nil
 	}
-	takesFirstLock := b.Opens && b.Requests[0].Kind == kvpb.Get && !b.Yields
+	takesFirstLock := b.Opens && b.Requests[0].Kind == kvpb.Get && b.Mode != kvpb.ModeYield
 	if !takesFirstLock && !b.IsNonLockingRead() {
 		return nil
 	}

@@ -320,7 +320,7 @@ func (w *Set) count(ctx context.Context, c *client) {
 		defer cancel()
 		sent = true
 		_, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
-			Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: counterKey, Delta: 1}},
+			Requests: []kvpb.Request{kvpb.IncrementRequest(counterKey, 1)},
 		})
 		return err
 	})
