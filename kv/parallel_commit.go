@@ -61,7 +61,7 @@ func (r *Router) sendWithEnd(
 		err      error
 	}
 	results := make(chan result, 1)
-	itsPauses := r.newBackoff()
+	var itsPauses backoff
 	r.expectWrites(b.Requests)
 	go func() {
 		response, err := r.send(ctx, &writes, &itsPauses)

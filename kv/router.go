@@ -228,8 +228,6 @@ type backoff struct {
 	lost bool
 }
 
-func (r *Router) newBackoff() backoff { return backoff{} }
-
 // The mean backoff grows to failoverPause within a few retries, and to maxPause if the outage outlasts a failover. A
 // client waits up to that much longer than a range is unavailable.
 const (

@@ -30,7 +30,7 @@ func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if invariants.Enabled {
 		assertRoutable(b.Requests)
 	}
-	pauses := r.newBackoff()
+	var pauses backoff
 	if len(b.Requests) >= 2*fewLookups && runtime.GOMAXPROCS(0) > 1 && r.areLookups(b) {
 		// Split the lookups even if they are on one range, to use several processors. See spread.
 		response, err := r.sendSplit(ctx, b, &pauses)

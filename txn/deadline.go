@@ -15,9 +15,6 @@ type DeadlineKeeper interface {
 	ExtendDeadline(ctx context.Context, past hlc.Timestamp) (hlc.Timestamp, error)
 }
 
-// maxExtensions limits how often one commit extends its deadline.
-const maxExtensions = 8
-
 // missedDeadline returns the timestamp at which a commit was refused for exceeding its deadline.
 func missedDeadline(err error) (at hlc.Timestamp, missed bool) {
 	e, ok := errors.AsType[*kvpb.Error](err)
@@ -56,41 +53,6 @@ func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) error {
 	defer t.mu.Unlock()
 	t.deadline = deadline
 	return nil
-}
-
-// end sends the EndTxn of a transaction whose writes are all intents. If the commit misses its deadline, it extends the
-// deadline and tries again.
-func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, error) {
-	refreshes := 0
-	if t.options.Isolation.IsWeak() {
-		refreshes = t.maxRefreshes()
-	}
-	for extensions := 0; ; {
-		if err := t.refreshWrites(ctx); err != nil {
-			return nil, err
-		}
-		response, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{*end}}, refreshes)
-		if err == nil {
-			return endedTxn(response), nil
-		}
-		if e, ok := errors.AsType[*kvpb.Error](err); ok && refreshes == 0 {
-			if _, pushed := retryTimestamp(e); pushed {
-				if err := t.resistPushes(ctx); err != nil {
-					return nil, err
-				}
-				refreshes = t.maxRefreshes()
-				continue
-			}
-		}
-		at, missed := missedDeadline(err)
-		extensions++
-		if !missed || extensions > maxExtensions {
-			return nil, err
-		}
-		if err := t.commitLater(ctx, end, at); err != nil {
-			return nil, err
-		}
-	}
 }
 
 // resistPushes raises the priority in the transaction's record, so that readers wait for the commit instead of pushing

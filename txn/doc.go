@@ -4,7 +4,7 @@
 //	sql ─→ Txn.Send ─┬─ writes ─→ write buffer (buffer.go)
 //	                 ├─ reads ──→ ranges, merged with the buffer ─→ read spans (refresh.go)
 //	                 └─ commit ─→ buffer and EndTxn in one batch: a one-phase commit on
-//	                              one range, a parallel commit on several (commit.go)
+//	                              one range, a parallel commit on several (package commit)
 //	DB: heartbeats (heartbeat.go) and asynchronous intent resolution (intent_resolver.go)
 //
 // A transaction has a read timestamp and a write timestamp at or above it. At Serializable, it can commit only when the

@@ -1,5 +1,7 @@
 package txn
 
+import "github.com/cairndb/cairn/txn/commit"
+
 // A flushed write costs three entries in the state engine: its intent, the deletion of the intent, and its version. A
 // one-phase commit needs only the version. One transaction of a node at a time may therefore let its write buffer grow
 // to Config.LargeBufferBytes, if its writes are on one range. The other transactions flush at Config.BufferBytes, or
@@ -24,7 +26,7 @@ func (t *Txn) mustFlushLocked() bool {
 	}
 	sender, ok := t.db.config.Sender.(rangeLocator)
 	if !ok || t.hasIntents || t.buffer.sizeBytes > t.db.config.LargeBufferBytes ||
-		t.buffer.dataBytes() > maxCommitBytes {
+		t.buffer.dataBytes() > commit.MaxBytes {
 		return true
 	}
 	if t.db.largeBuffer.Load() == t {

@@ -212,8 +212,7 @@ func TestMayHaveCommitted(t *testing.T) {
 		"not to be reached, staged":    {err: &kvpb.Error{Detail: &kvpb.UnavailableError{}, Txn: staged}, open: true},
 		"not to be reached, one range": {err: &kvpb.Error{Detail: &kvpb.UnavailableError{}}},
 	} {
-		f := commitFailure{err: test.err}
-		if got := f.mayHaveCommitted(); got != test.open {
+		if got := mayHaveCommitted(test.err); got != test.open {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/commit"
 )
 
 // This file implements the coordinator's part of a two-phase commit that an external transaction manager drives.
@@ -136,17 +137,18 @@ func (t *Txn) prepareRecord(ctx context.Context) error {
 	default:
 		reads = t.unprotectedReadsLocked()
 	}
-	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
+	e := ending{txn: t}
+	e.end = kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
 		Commit: true, LockSpans: mergeSpans(t.locks.spans), Prepare: &kvpb.Preparation{Reads: reads},
 	}}
 	t.mu.Unlock()
 	ctx, cancel := settling(ctx)
 	defer cancel()
-	_, err := t.end(ctx, &end)
-	if err != nil && !isDefiniteFailure(err) {
-		return &kvpb.AmbiguousResultError{Cause: err.Error()}
+	e.run(ctx, commit.ForPrepare(t.options.Isolation.IsWeak()))
+	if e.err != nil && !isDefiniteFailure(e.err) {
+		return &kvpb.AmbiguousResultError{Cause: e.err.Error()}
 	}
-	return err
+	return e.err
 }
 
 // settling returns a context that ends settleTimeout after ctx, so that canceling a statement does not leave the
@@ -191,9 +193,9 @@ func (db *DB) PreparedState(ctx context.Context, meta kvpb.TxnMeta) (PreparedSta
 
 // FinishPrepared commits or rolls back a transaction that PreparedState has reported as Prepared. It returns false if
 // another caller has given it the opposite outcome first. Its only error is *kvpb.AmbiguousResultError.
-func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool) (bool, error) {
+func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commits bool) (bool, error) {
 	args := &kvpb.PushArgs{Pushee: meta, PushTo: db.config.Clock.Now(), Recover: kvpb.RollbackPrepared}
-	if commit {
+	if commits {
 		args.Recover = kvpb.CommitPrepared
 	}
 	ctx, cancel := settling(ctx)
@@ -206,7 +208,7 @@ func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool
 		return false, &kvpb.AmbiguousResultError{Cause: "the transaction has ended and its record has been removed"}
 	}
 	awaitRelease(ctx, db.release(response.Txn, response.Txn.LockSpans))
-	return commit == (response.Txn.Status == kvpb.Committed), nil
+	return commits == (response.Txn.Status == kvpb.Committed), nil
 }
 
 func (db *DB) sendPush(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) (*kvpb.Response, error) {

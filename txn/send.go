@@ -102,20 +102,6 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		t.prepareAnchor(ctx, b.Requests[0].Key)
 	}
 	if b.Commit {
-		if kinds.reads && !kinds.locks && !kinds.writes() {
-			if responses, done, err := t.readOnce(ctx, b); done {
-				return responses, err
-			}
-		}
-		if kinds.reads || kinds.ranges {
-			before := *b
-			before.Commit = false
-			responses, err := t.Send(ctx, &before)
-			if err != nil {
-				return nil, err
-			}
-			return responses, t.Commit(ctx)
-		}
 		return t.commitWith(ctx, b)
 	}
 	if b.Mode == kvpb.ModeAwaitChanges {
@@ -158,30 +144,6 @@ func (t *Txn) awaitChanges(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		probe.Requests = probe.Requests[:max(free, 1)]
 	}
-}
-
-// readOnce is the fast path for a transaction that consists of one batch of non-locking reads. done is false if it does
-// not apply.
-func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response, done bool, err error) {
-	t.mu.Lock()
-	if t.usableLocked() != nil || !t.hasNoReadsLocked() || !t.buffer.empty() || !t.locks.empty() ||
-		!t.deadline.IsEmpty() || t.session != nil {
-		t.mu.Unlock()
-		return nil, false, nil
-	}
-	for i := range b.Requests {
-		b.Requests[i].Sequence = t.sequence
-	}
-	t.mu.Unlock()
-	response, readAt, err := t.sendWithRefresh(ctx,
-		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, t.maxRefreshes())
-	if err != nil {
-		return nil, true, t.fail(err)
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.state, t.status, t.commit = stateEnded, kvpb.Committed, readAt
-	return response.Responses, true, nil
 }
 
 // sendEach executes a batch that contains a DeleteRange one request at a time, so that each sees the effects of the
@@ -752,18 +714,13 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 		} else {
 			unchecked = true
 		}
-		if q.Kind == kvpb.ConditionalPut {
-			if (present == nil) != (q.Expected == nil) || !bytes.Equal(present, q.Expected) {
-				return &kvpb.ConditionFailedError{Key: q.Key, Actual: present}
-			}
-			break
-		}
-		sum, err := increment(q, present)
-		if err != nil {
+		var err error
+		if value, err = valueAfter(q, present); err != nil {
 			return err
 		}
-		a.Int = sum
-		value = binary.BigEndian.AppendUint64(nil, uint64(sum))
+		if q.Kind == kvpb.Increment {
+			a.Int = int64(binary.BigEndian.Uint64(value))
+		}
 	}
 	t.sequence++
 	q.Sequence = t.sequence
@@ -775,6 +732,18 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	}
 	k.unchecked = k.unchecked || unchecked
 	return nil
+}
+
+// valueAfter returns the value that a ConditionalPut or an Increment writes to a key whose value is present.
+func valueAfter(q *kvpb.Request, present []byte) ([]byte, error) {
+	if q.Kind == kvpb.Increment {
+		sum, err := increment(q, present)
+		return binary.BigEndian.AppendUint64(nil, uint64(sum)), err
+	}
+	if (present == nil) != (q.Expected == nil) || !bytes.Equal(present, q.Expected) {
+		return nil, &kvpb.ConditionFailedError{Key: q.Key, Actual: present}
+	}
+	return q.Value, nil
 }
 
 func increment(q *kvpb.Request, present []byte) (int64, error) {

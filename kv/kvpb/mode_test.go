@@ -3,6 +3,8 @@ package kvpb
 import (
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/cairndb/cairn/kv/wire"
 )
 
@@ -20,7 +22,7 @@ func TestModesOnTheWire(t *testing.T) {
 		combinations
 	)
 	encode := func(flags int) (b []byte) {
-		for bit, field := range []wire.Number{12, 13, 14, 15, 17, 19, 31, 33} {
+		for bit, field := range []protowire.Number{12, 13, 14, 15, 17, 19, 31, 33} {
 			b = wire.AppendBool(b, field, flags&(1<<bit) != 0)
 		}
 		return b
