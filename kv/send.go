@@ -428,7 +428,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 				return nil, indexed(err, i)
 			}
 			txn = mergeTxn(txn, response.Txn)
-			total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
+			total.Now, total.Guarantees = total.Now.Max(response.Now), append(total.Guarantees, response.Guarantees...)
 			got := &response.Responses[0]
 			maxKeys -= int64(len(got.Rows))
 			gotBytes += int64(len(got.Value))
@@ -646,7 +646,8 @@ func (r *Router) sendParts(
 	for i, p := range parts {
 		byPart[p] = responses[i]
 		total.Txn = mergeTxn(total.Txn, responses[i].Txn)
-		total.Now, total.Grants = total.Now.Max(responses[i].Now), append(total.Grants, responses[i].Grants...)
+		total.Now = total.Now.Max(responses[i].Now)
+		total.Guarantees = append(total.Guarantees, responses[i].Guarantees...)
 	}
 	slices.SortStableFunc(order, func(a, b *part) int {
 		// Sort by end key, because the start key of an outdated descriptor may be arbitrarily low.

@@ -360,7 +360,7 @@ const (
 	cacheSweepTicks = 50
 )
 
-func (c *entryCaches) hold(r *Replica) {
+func (c *entryCaches) register(r *Replica) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.holders == nil {

@@ -24,9 +24,9 @@ import (
 // past all support that earlier leaders relied on). Finally, a command applies only under the lease that it was
 // evaluated under.
 //
-// A holder promises its locks to transactions for up to kvpb.GrantDuration, but never beyond the end of its lease. A
-// lease that begins without the previous holder's locks must not be used before those promises have ended. That follows
-// from the invariant unless the previous lease ended early; see Replica.outlastGrants.
+// A holder promises its locks to transactions for up to kvpb.GuaranteeDuration, but never beyond the end of its lease.
+// A lease that begins without the previous holder's locks must not be used before those promises have ended. That
+// follows from the invariant unless the previous lease ended early; see Replica.outlastGuarantees.
 
 // LeaseDuration is the duration of an expiration-based lease.
 const LeaseDuration = 3 * time.Second

@@ -113,7 +113,8 @@ func TestLeaseState(t *testing.T) {
 	}
 }
 
-// TestLeaseAfterFailedTransfer checks that the holder keeps its locks, and the expiration on which their grants rely.
+// TestLeaseAfterFailedTransfer checks that the holder keeps its locks, and the expiration on which their guarantees
+// rely.
 func TestLeaseAfterFailedTransfer(t *testing.T) {
 	holder, now := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}, hlc.Timestamp{WallTime: 100}
 	current := Lease{Holder: holder, Expiration: now.Add(time.Second), Sequence: 4, MemorySince: now.Add(-5)}

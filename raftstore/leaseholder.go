@@ -181,7 +181,7 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		remembers := r.leasing.handedOver == v.lease.Sequence
 		r.mu.Unlock()
 		if !remembers {
-			if err := r.outlastGrants(ctx, &v.lease); err != nil {
+			if err := r.outlastGuarantees(ctx, &v.lease); err != nil {
 				return &RejectedError{Cause: err.Error()}
 			}
 		}
@@ -200,13 +200,13 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 	return r.awaitSupport(ctx)
 }
 
-// outlastGrants is called before the lease l is replaced without a handover. If l was transferred to this replica, it
-// waits for the end of the previous holder's promises about its locks.
-func (r *Replica) outlastGrants(ctx context.Context, l *Lease) error {
+// outlastGuarantees is called before the lease l is replaced without a handover. If l was transferred to this replica,
+// it waits for the end of the previous holder's promises about its locks.
+func (r *Replica) outlastGuarantees(ctx context.Context, l *Lease) error {
 	if !r.holds(l) || l.Start == l.MemorySince {
 		return nil
 	}
-	return r.store.waitUntil(ctx, l.Start.Add(kvpb.GrantDuration))
+	return r.store.waitUntil(ctx, l.Start.Add(kvpb.GuaranteeDuration))
 }
 
 // awaitSupport waits up to supportTimeout for the replica's lease to become usable.
@@ -296,7 +296,7 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	}
 	defer done()
 	if state == nil && r.store.Handover != nil {
-		if err := r.outlastGrants(ctx, &current); err != nil {
+		if err := r.outlastGuarantees(ctx, &current); err != nil {
 			return err
 		}
 	}

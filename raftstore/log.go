@@ -414,7 +414,7 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 		l.caches.bytes.Add(int64(grown))
 		l.usedAt = l.caches.clock.Load()
 		if wasEmpty {
-			l.caches.hold(l.owner)
+			l.caches.register(l.owner)
 		}
 	}
 	over, drop := l.cachedBytes-cacheBytes, 0

@@ -119,9 +119,9 @@ func (r *Replica) AwaitsSnapshot() (awaits bool) {
 	return awaits
 }
 
-// Hold prevents other callers from splitting the range or changing its membership until release is called. It returns
-// false if such a change is in progress.
-func (r *Replica) Hold() (release func(), ok bool) {
+// LockDescriptor prevents other callers from splitting the range or changing its membership until release is called. It
+// returns false if such a change is in progress.
+func (r *Replica) LockDescriptor() (release func(), ok bool) {
 	if !r.membership.mu.TryLock() {
 		return nil, false
 	}
@@ -200,7 +200,8 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	r.raftMu.applied.stats.Add(&right.raftMu.applied.stats, 1)
 	lease := &r.raftMu.applied.lease
 	lease.MemorySince = lease.MemorySince.Max(m.MemorySince)
-	lease.Expiration = lease.Expiration.Max(m.FrozenAt.Add(kvpb.GrantDuration)) // It must outlast the right's grants.
+	// The lease must outlast the guarantees of the right-hand range.
+	lease.Expiration = lease.Expiration.Max(m.FrozenAt.Add(kvpb.GuaranteeDuration))
 	return nil
 }
 

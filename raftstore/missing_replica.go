@@ -52,8 +52,8 @@ type missingReplicas struct {
 	held    int                              // guarded by mu; the number of vote requests in byRange
 }
 
-// maxHeldVotes limits the number of vote requests that are kept. Further ones are dropped.
-const maxHeldVotes = 1024
+// maxPostponedVotes limits the number of vote requests that are kept. Further ones are dropped.
+const maxPostponedVotes = 1024
 
 type missingReplica struct {
 	replica kvpb.ReplicaID
@@ -96,16 +96,16 @@ func (m *missingReplicas) entryLocked(id kvpb.RangeID, replica kvpb.ReplicaID, n
 	return r
 }
 
-// hold keeps a vote request until the replica has been created.
-func (m *missingReplicas) hold(request *Message, now int64) {
+// postpone keeps a vote request until the replica has been created.
+func (m *missingReplicas) postpone(request *Message, now int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.entryLocked(request.Range, request.To.Replica, now)
 	if r.vote == nil {
-		if m.held >= maxHeldVotes {
+		if m.held >= maxPostponedVotes {
 			m.forgetOldLocked(now)
 		}
-		if m.held >= maxHeldVotes {
+		if m.held >= maxPostponedVotes {
 			return
 		}
 		m.held++
@@ -143,9 +143,9 @@ func (s *Store) handleMissingReplica(m *Message) {
 	kind := m.Raft.GetType()
 	if kind == raftpb.MsgPreVote || kind == raftpb.MsgVote {
 		held := *m
-		s.missing.hold(&held, s.Clock.PhysicalNow())
+		s.missing.postpone(&held, s.Clock.PhysicalNow())
 		if r, ok := s.Replica(m.Range); ok { // The replica has just been created.
-			s.deliverHeldVote(r)
+			s.deliverPostponedVote(r)
 			return
 		}
 	} else if kind != raftpb.MsgHeartbeat && kind != raftpb.MsgApp {
@@ -190,8 +190,8 @@ func (r *Replica) supplyMissing(to kvpb.ReplicaDescriptor, response *raftpb.Mess
 	})
 }
 
-// deliverHeldVote delivers the vote request that arrived before the replica was created.
-func (s *Store) deliverHeldVote(r *Replica) {
+// deliverPostponedVote delivers the vote request that arrived before the replica was created.
+func (s *Store) deliverPostponedVote(r *Replica) {
 	if vote := s.missing.found(r.id); vote != nil && vote.To.Replica == r.replicaID {
 		r.receive(*vote)
 	}

@@ -20,8 +20,8 @@ type Progress struct {
 // lagTicks is the least time that a follower has to store a committed entry before it counts as lagging.
 const lagTicks = 20
 
-// dueIndex trails a replica's applied index by between one and two times lagTicks. Followers maintain it too, so that
-// it is valid as soon as they lead. It is guarded by Replica.mu.
+// dueIndex lags behind a replica's applied index by between one and two times lagTicks. Followers maintain it too, so
+// that it is valid as soon as they lead. It is guarded by Replica.mu.
 type dueIndex struct {
 	index, next uint64
 	ticks       int32

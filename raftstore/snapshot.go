@@ -467,7 +467,7 @@ func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapsh
 	}
 	s.add(r)
 	r.start()
-	s.deliverHeldVote(r)
+	s.deliverPostponedVote(r)
 	return nil
 }
 

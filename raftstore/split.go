@@ -96,6 +96,6 @@ func (r *Replica) createRightReplica(s *SplitTrigger) (*Replica, error) {
 	r.store.Observer.Split(r, right)
 	r.store.add(right)
 	right.startAfterSplit(first)
-	r.store.deliverHeldVote(right)
+	r.store.deliverPostponedVote(right)
 	return right, nil
 }

@@ -104,8 +104,8 @@ type Config struct {
 	// SnapshotBytesPerSecond limits the total rate of outgoing snapshots. It is called repeatedly, so the rate can
 	// change. If it is nil, DefaultSnapshotBytesPerSecond applies.
 	SnapshotBytesPerSecond func() int64
-	// ClosedLag returns how far the closed timestamp trails the clock. It is called for each proposal. If it is nil,
-	// closedts.DefaultLag applies.
+	// ClosedLag returns how far the closed timestamp lags behind the clock. It is called for each proposal. If it is
+	// nil, closedts.DefaultLag applies.
 	ClosedLag func() time.Duration
 	// Measure computes a range's statistics from its data for a consistency check. If it is nil, the statistics are not
 	// checked.

@@ -72,7 +72,7 @@ func (t *Txn) backdatingError() error {
 // isQuery reports whether a batch only has reads that backdating need not refresh. Those of a constraint check do not
 // qualify unless they lock their keys, because a transaction at a weaker level could violate the constraint unnoticed.
 func (b *Batch) isQuery(kinds requestKinds) bool {
-	if b.View == nil || b.View.forCheck || b.Validated || b.Claim || kinds.writes() {
+	if b.View == nil || b.View.forCheck || b.Validated || b.TryLock || kinds.writes() {
 		return false
 	}
 	isUnlocked := func(q kvpb.Request) bool { return b.Mode.IsProbe() || q.Kind != kvpb.Get || q.Lock == kvpb.LockNone }

@@ -65,7 +65,8 @@ func (t *Txn) situationLocked(requests []kvpb.Request) commit.Situation {
 		ReliesOnLocks: t.excludesOthersLocked() || t.session != nil,
 		PastDeadline:  !t.deadline.IsEmpty() && t.deadline.Less(t.txn.ReadTimestamp),
 	}
-	s.Untouched = t.hasNoReadsLocked() && t.buffer.empty() && t.locks.empty() && t.deadline.IsEmpty() && t.session == nil
+	hasNoDeadline := t.deadline.IsEmpty() && t.session == nil
+	s.Untouched = t.hasNoReadsLocked() && t.buffer.empty() && t.locks.empty() && hasNoDeadline
 	switch kinds := classify(requests); {
 	case len(requests) == 0:
 		s.Batch = commit.NoRequests

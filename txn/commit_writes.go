@@ -120,7 +120,7 @@ func (t *Txn) beginEndingLocked(direct []kvpb.Request) ending {
 		t.written.addWrites(writes[:len(direct)], buffered)
 	}
 	if len(writes) > 0 {
-		t.held.checks().stamp(writes)
+		t.watched.checks().stamp(writes)
 		// The writes have not been sent yet, so they must not keep the leaseholder from moving the read timestamp.
 		hadIntents := t.hasIntents
 		t.beginIntentsLocked(writes[0].Key)
@@ -128,9 +128,8 @@ func (t *Txn) beginEndingLocked(direct []kvpb.Request) ending {
 		t.locks.addWrites(writes[:len(direct)], buffered)
 	}
 	args := &kvpb.EndTxnArgs{Commit: true, LockSpans: mergeSpans(t.locks.spans), Parallel: true}
-	return ending{
-		txn: t, writes: writes, end: kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: args},
-	}
+	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: args}
+	return ending{txn: t, writes: writes, end: end}
 }
 
 // ending performs the steps of a commit.Machine for a commit or a preparation.
@@ -210,7 +209,7 @@ func (t *Txn) refreshWrites(ctx context.Context) (err error) {
 	to := t.txn.WriteTimestamp
 	t.mu.Unlock()
 	if t.options.Isolation.IsWeak() {
-		err = t.validateHeldReads(ctx, to)
+		err = t.validateWatchedReads(ctx, to)
 	} else {
 		err = t.refreshOrBackdate(ctx, to)
 	}

@@ -88,7 +88,7 @@ func (t *Txn) Preempting(rank int, send func() error) error {
 }
 
 // commitLater prepares another attempt of an EndTxn that could only have committed at at, beyond its deadline. The
-// attempt renews the transaction's grants itself.
+// attempt renews the transaction's guarantees itself.
 func (t *Txn) commitLater(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) error {
 	if err := t.extendDeadline(ctx, at); err != nil {
 		return err

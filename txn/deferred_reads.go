@@ -11,7 +11,7 @@ import (
 
 // A serializable transaction need not refresh the read of a key that it has locked and will write. The lock keeps the
 // key from changing, and the write verifies that, because the lock may be too weak or may have been refused. Such
-// a read is deferred: it moves from Txn.reads to Txn.held. A transaction that only updates rows by
+// a read is deferred: it moves from Txn.reads to Txn.watched. A transaction that only updates rows by
 // their keys is then left without anything to refresh, so the leaseholders can move its timestamp by themselves.
 
 // maxDeferred limits the reads and the locks that deferReadsLocked compares with each other. Before a locking read it
@@ -25,7 +25,7 @@ const (
 // set if the commit is about to send these writes. Otherwise they must be certain to stay in the buffer.
 func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
 	if t.options.Isolation.IsWeak() || t.options.StableSnapshot || t.state == stateCommitting ||
-		(!final && t.held.mark > 0) ||
+		(!final && t.watched.mark > 0) ||
 		(t.buffer.empty() && len(requests) == 0) || t.reads.condensedBytes > 0 ||
 		max(len(t.reads.spans), len(t.locks.spans), len(requests)) > maxDeferred {
 		return
@@ -49,7 +49,7 @@ func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
 		case i > 0 && !deferrable(read):
 			kept = append(kept, read)
 		case !faultinject.Broken(faultinject.WritesCheckDeferredReads):
-			t.held.add(heldRead{span: read, at: t.txn.ReadTimestamp})
+			t.watched.add(watchedRead{span: read, at: t.txn.ReadTimestamp})
 		}
 	}
 	t.reads.spans = kept
@@ -63,8 +63,8 @@ func (t *Txn) resumeDeferredReads(ctx context.Context) error {
 		return nil
 	}
 	t.mu.Lock()
-	deferred := t.held.reads
-	t.held.reads, t.held.sizeBytes = nil, 0
+	deferred := t.watched.reads
+	t.watched.reads, t.watched.sizeBytes = nil, 0
 	t.mu.Unlock()
 	for _, r := range deferred {
 		if err := t.record(ctx, []kvpb.Span{r.span}, r.at, readKind{}); err != nil {

@@ -9,7 +9,7 @@
 //
 // A transaction has a read timestamp and a write timestamp at or above it. At Serializable, it can commit only when the
 // two are equal. At weaker levels its locks protect it (isolation.go), and at all levels it commits only while they are
-// guaranteed (grants.go).
+// guaranteed (guarantees.go).
 //
 // A later read, a newer version or a push can raise the write timestamp, and a value in the uncertainty interval can
 // invalidate the read timestamp. The coordinator then refreshes: if none of its reads has changed up to the later

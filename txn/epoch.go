@@ -58,7 +58,7 @@ type epoch struct {
 
 	backdating
 
-	held held // the reads that writes validate; see isolation.go and deferred_reads.go
+	watched watched // the reads that writes validate; see isolation.go and deferred_reads.go
 	// sent is set once a request has been sent since the start or the last restart.
 	sent bool
 	// begun counts the calls of BeginStatement.
@@ -85,7 +85,7 @@ type acquired struct {
 	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents.
 	locks      spanSet
 	hasIntents bool
-	grants     grants
+	guarantees guarantees
 	// names has the strongest lock that LockNames has requested on each name.
 	names map[string]kvpb.LockStrength
 	// confirmed is the time of the last heartbeat that found the transaction pending.

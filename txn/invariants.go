@@ -30,7 +30,7 @@ func (t *Txn) assertCommitLocked(ended *kvpb.Transaction) {
 		invariants.Violated("transaction %s has committed at %s, below its writes at %s", id, commit,
 			t.txn.WriteTimestamp)
 	case t.options.Isolation.IsWeak():
-		if until := t.held.until; !until.IsEmpty() && until.Less(commit) {
+		if until := t.watched.until; !until.IsEmpty() && until.Less(commit) {
 			invariants.Violated("transaction %s has committed at %s, but its validated reads hold only until %s", id,
 				commit, until)
 		}

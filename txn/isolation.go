@@ -15,14 +15,14 @@ import (
 // This file implements the isolation levels below Serializable, which are called weak here.
 //
 // A weak transaction commits above its read timestamp without refreshing its reads. The results of its locking reads
-// hold until then, because it commits only while it has its locks (grants.go). At Snapshot isolation, a few reads take
-// no locks and must hold nevertheless. The coordinator remembers those with their timestamps:
+// hold until then, because it commits only while it has its locks (guarantees.go). At Snapshot isolation, a few reads
+// take no locks and must hold nevertheless. The coordinator remembers those with their timestamps:
 //
-//	read ─→ held ─→ Refresh ─→ EndTxn with HoldUntil
+//	read ─→ watched ─→ Refresh ─→ EndTxn with ReadsValidUntil
 
-// heldRead is a read that must still be valid at commit, although it is not among the transaction's read spans. Unless
-// it is marked otherwise, it is a deferred read (deferred_reads.go).
-type heldRead struct {
+// watchedRead is a read that must still be valid at commit, although it is not among the transaction's read spans.
+// Unless it is marked otherwise, it is a deferred read (deferred_reads.go).
+type watchedRead struct {
 	span kvpb.Span // a single key, except for system and validated reads
 	at   hlc.Timestamp
 	// system marks a non-locking read of the catalog. It is validated only if the transaction changes the catalog.
@@ -32,48 +32,48 @@ type heldRead struct {
 	mark      int32 // the number of savepoints before the read
 }
 
-// maxHeldBytes limits the memory for tracking individual keys. Beyond it, the keys are condensed to spans, and another
-// transaction's write between them also fails the commit.
-const maxHeldBytes = 8 << 20
+// maxWatchedBytes limits the memory for tracking individual keys. Beyond it, the keys are condensed to spans, and
+// another transaction's write between them also fails the commit.
+const maxWatchedBytes = 8 << 20
 
-// held lists the reads that a transaction below Serializable must validate at commit (see heldRead), in the order in
-// which they were made.
-type held struct {
-	reads     []heldRead
+// watched lists the reads that a transaction below Serializable must validate at commit (see watchedRead), in the order
+// in which they were made.
+type watched struct {
+	reads     []watchedRead
 	sizeBytes int
 	condensed spanSet
 	at        hlc.Timestamp // the earliest read timestamp in condensed
 	mark      int32         // counts savepoints
-	// until is the timestamp up to which the held keys that the transaction does not write are known to be unchanged.
-	// It is zero if there are no such keys.
+	// until is the timestamp up to which the watched keys that the transaction does not write are known to be
+	// unchanged. It is zero if there are no such keys.
 	until hlc.Timestamp
 }
 
-func (h *held) add(r heldRead) {
-	r.mark = h.mark
-	h.reads = append(h.reads, r)
-	h.sizeBytes += spanSize(&r.span)
-	if h.sizeBytes <= maxHeldBytes {
+func (w *watched) add(r watchedRead) {
+	r.mark = w.mark
+	w.reads = append(w.reads, r)
+	w.sizeBytes += spanSize(&r.span)
+	if w.sizeBytes <= maxWatchedBytes {
 		return
 	}
-	for i := range h.reads {
-		h.condensed.add(h.reads[i].span)
-		if h.at.IsEmpty() || h.reads[i].at.Less(h.at) {
-			h.at = h.reads[i].at
+	for i := range w.reads {
+		w.condensed.add(w.reads[i].span)
+		if w.at.IsEmpty() || w.reads[i].at.Less(w.at) {
+			w.at = w.reads[i].at
 		}
 	}
-	h.reads, h.sizeBytes = nil, 0
+	w.reads, w.sizeBytes = nil, 0
 }
 
-func (h *held) addValidated(spans []kvpb.Span, at hlc.Timestamp) {
+func (w *watched) addValidated(spans []kvpb.Span, at hlc.Timestamp) {
 	for _, span := range spans {
-		h.add(heldRead{span: span, at: at, validated: true})
+		w.add(watchedRead{span: span, at: at, validated: true})
 	}
 }
 
 // validatedSpans returns the spans of the reads that addValidated has added.
-func (h *held) validatedSpans() (spans []kvpb.Span) {
-	for _, r := range h.reads {
+func (w *watched) validatedSpans() (spans []kvpb.Span) {
+	for _, r := range w.reads {
 		if r.validated {
 			spans = append(spans, r.span)
 		}
@@ -82,30 +82,30 @@ func (h *held) validatedSpans() (spans []kvpb.Span) {
 }
 
 // rollback discards the reads after a savepoint.
-func (h *held) rollback(mark int32) {
-	n := len(h.reads)
-	for n > 0 && h.reads[n-1].mark >= mark {
+func (w *watched) rollback(mark int32) {
+	n := len(w.reads)
+	for n > 0 && w.reads[n-1].mark >= mark {
 		n--
-		h.sizeBytes -= spanSize(&h.reads[n].span)
+		w.sizeBytes -= spanSize(&w.reads[n].span)
 	}
-	h.reads = h.reads[:n]
+	w.reads = w.reads[:n]
 }
 
-// lockChecks holds the held reads sorted by key, so that a write can verify that its key has not changed.
-type lockChecks []heldRead
+// lockChecks holds the watched reads sorted by key, so that a write can verify that its key has not changed.
+type lockChecks []watchedRead
 
-// checks returns a sorted copy of the held reads.
-func (h *held) checks() lockChecks {
-	if len(h.reads) < 2 {
-		return slices.Clone(h.reads)
+// checks returns a sorted copy of the watched reads.
+func (w *watched) checks() lockChecks {
+	if len(w.reads) < 2 {
+		return slices.Clone(w.reads)
 	}
-	sorted := slices.Clone(h.reads)
-	slices.SortStableFunc(sorted, func(a, b heldRead) int { return bytes.Compare(a.span.Key, b.span.Key) })
+	sorted := slices.Clone(w.reads)
+	slices.SortStableFunc(sorted, func(a, b watchedRead) int { return bytes.Compare(a.span.Key, b.span.Key) })
 	return sorted
 }
 
-// stamp sets RefreshFrom in each write whose key has a held read, to the timestamp of that read. The range then fails
-// the write if the key has changed since.
+// stamp sets RefreshFrom in each write whose key has a watched read, to the timestamp of that read. The range then
+// fails the write if the key has changed since.
 func (c lockChecks) stamp(requests []kvpb.Request) {
 	if len(c) == 0 {
 		return
@@ -115,7 +115,7 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 		if q.Kind != kvpb.Put && q.Kind != kvpb.Delete {
 			continue
 		}
-		at, _ := slices.BinarySearchFunc(c, q.Key, func(r heldRead, key []byte) int {
+		at, _ := slices.BinarySearchFunc(c, q.Key, func(r watchedRead, key []byte) int {
 			return bytes.Compare(r.span.Key, key)
 		})
 		for ; at < len(c) && bytes.Equal(c[at].span.Key, q.Key); at++ {
@@ -127,23 +127,23 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 	}
 }
 
-// forget drops the held reads of the keys in written, a buffer that is being flushed. Those writes validate the reads,
-// and their intents protect the keys from then on. Non-locking reads are kept.
-func (h *held) forget(written *writeBuffer) {
-	kept := h.reads[:0]
-	h.sizeBytes = 0
-	for _, r := range h.reads {
+// forget drops the watched reads of the keys in written, a buffer that is being flushed. Those writes validate the
+// reads, and their intents protect the keys from then on. Non-locking reads are kept.
+func (w *watched) forget(written *writeBuffer) {
+	kept := w.reads[:0]
+	w.sizeBytes = 0
+	for _, r := range w.reads {
 		if written.get(r.span.Key) == nil || r.system || r.validated {
 			kept = append(kept, r)
-			h.sizeBytes += spanSize(&r.span)
+			w.sizeBytes += spanSize(&r.span)
 		}
 	}
-	clear(h.reads[len(kept):])
-	h.reads = kept
+	clear(w.reads[len(kept):])
+	w.reads = kept
 }
 
-// unwritten returns refresh requests for the held reads that no write validates, and their earliest read timestamp.
-func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least hlc.Timestamp) {
+// unwritten returns refresh requests for the watched reads that no write validates, and their earliest read timestamp.
+func (w *watched) unwritten(written *writeBuffer) (requests []kvpb.Request, least hlc.Timestamp) {
 	add := func(span kvpb.Span, at hlc.Timestamp) {
 		q := kvpb.Request{Kind: kvpb.Refresh, Key: span.Key, EndKey: span.EndKey, RefreshFrom: at}
 		if len(span.EndKey) > 0 {
@@ -155,45 +155,45 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 		}
 	}
 	definesSchema := written.touches(kvpb.Span{Key: []byte{}, EndKey: keys.TableMin})
-	for _, r := range h.reads {
+	for _, r := range w.reads {
 		if !r.system || definesSchema {
 			add(r.span, r.at)
 		}
 	}
-	for _, span := range h.condensed.spans {
-		add(span, h.at)
+	for _, span := range w.condensed.spans {
+		add(span, w.at)
 	}
 	return requests, least
 }
 
-// holdSystemReadsLocked records the non-locking reads of the catalog among requests, which were made at readAt. It
+// watchSystemReadsLocked records the non-locking reads of the catalog among requests, which were made at readAt. It
 // records none at ReadCommitted, where the caller must lock what it relies on.
-func (t *Txn) holdSystemReadsLocked(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
+func (t *Txn) watchSystemReadsLocked(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
 	if t.options.Isolation == kvpb.ReadCommitted {
 		return
 	}
 	for i := range requests {
 		if q := &requests[i]; q.Lock == kvpb.LockNone && !isTableKey(q.Key) {
-			t.held.add(heldRead{span: scanned(q, &responses[i]), at: readAt, system: true})
+			t.watched.add(watchedRead{span: scanned(q, &responses[i]), at: readAt, system: true})
 		}
 	}
 }
 
-// maxHeldRequests limits the size of one refresh batch.
-const maxHeldRequests = 4096
+// maxWatchedRequests limits the size of one refresh batch.
+const maxWatchedRequests = 4096
 
-// validateHeldReads is the refresh of a transaction below Serializable. It checks that its held reads have
+// validateWatchedReads is the refresh of a transaction below Serializable. It checks that its watched reads have
 // not changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
-func (t *Txn) validateHeldReads(ctx context.Context, to hlc.Timestamp) error {
+func (t *Txn) validateWatchedReads(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
-	requests, least := t.held.unwritten(&t.buffer)
-	t.held.until = least
+	requests, least := t.watched.unwritten(&t.buffer)
+	t.watched.until = least
 	c := *t.txn
 	t.mu.Unlock()
 	if len(requests) > 0 && least.Less(to) {
 		requests = slices.DeleteFunc(requests, func(q kvpb.Request) bool { return !q.RefreshFrom.Less(to) })
 		c.ReadTimestamp, c.WriteTimestamp = to, c.WriteTimestamp.Max(to)
-		for part := range slices.Chunk(requests, maxHeldRequests) {
+		for part := range slices.Chunk(requests, maxWatchedRequests) {
 			b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: part}
 			response, err := t.db.config.Sender.Send(ctx, b)
 			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok {
@@ -214,7 +214,7 @@ func (t *Txn) validateHeldReads(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !least.IsEmpty() {
-		t.held.until = least.Max(to)
+		t.watched.until = least.Max(to)
 	}
 	if t.txn.WriteTimestamp.Less(to) {
 		t.changeLocked().WriteTimestamp = to
@@ -235,7 +235,7 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.isSchemaChange(old.Key):
 		return e // A Snapshot transaction cannot move its snapshot.
 	case !tooOld && !errors.As(e.Detail, new(*kvpb.UncertaintyError)):
-		return t.validateHeldReads(ctx, to)
+		return t.validateWatchedReads(ctx, to)
 	}
 	err := refresh(ctx, to)
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld &&
@@ -391,7 +391,7 @@ func (t *Txn) Renew() {
 		t.inFlight > len(t.flushes) {
 		return
 	}
-	untouched := t.buffer.empty() && !t.hasIntents && len(t.held.reads) == 0 && t.begun <= 1
+	untouched := t.buffer.empty() && !t.hasIntents && len(t.watched.reads) == 0 && t.begun <= 1
 	if untouched || t.options.Isolation == kvpb.ReadCommitted {
 		t.renewLocked()
 	}
@@ -405,6 +405,6 @@ func (t *Txn) readsLatest(b *Batch, kinds requestKinds) bool {
 	case b.Latest, kinds.conditions && !kinds.reads:
 		return true
 	default:
-		return level == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.Mode.IsVisibleOnly() && !b.Claim
+		return level == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.Mode.IsVisibleOnly() && !b.TryLock
 	}
 }

@@ -19,7 +19,7 @@ type rangeLocator interface {
 	InOneRange(first, last []byte) bool
 }
 
-// mustFlushLocked reports whether the write buffer is full. It claims the node's large buffer if that avoids a flush.
+// mustFlushLocked reports whether the write buffer is full. It takes the node's large buffer if that avoids a flush.
 func (t *Txn) mustFlushLocked() bool {
 	if size := t.buffer.sizeBytes; size <= t.db.config.BufferBytes {
 		return size > smallBufferBytes && t.countBuffer(size) > sharedBuffers*int64(t.db.config.BufferBytes)

@@ -131,7 +131,7 @@ func (l *Loader) flush(ctx context.Context, all bool) error {
 	}
 	run := l.sorter.sort(l.pairs)
 	l.runs, l.pairs, l.ascending = append(l.runs, run), l.pairs[:0], true
-	if !all && l.hold(int64(cap(run))) {
+	if !all && l.reserve(int64(cap(run))) {
 		return nil
 	}
 	defer l.releaseRuns()
@@ -152,8 +152,8 @@ func (l *Loader) flush(ctx context.Context, all bool) error {
 	return l.send(ctx, table)
 }
 
-// hold charges n more bytes of runs to the budget, provided that as much stays free as the Loader then holds.
-func (l *Loader) hold(n int64) bool {
+// reserve charges n more bytes of runs to the budget, provided that as much stays free as the Loader then holds.
+func (l *Loader) reserve(n int64) bool {
 	held := l.held + n
 	if l.budget == nil || held > loadHeldBytes || l.budget.Grow(n+held) != nil {
 		return false

@@ -124,7 +124,7 @@ func (t *Txn) sendHalves(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 			bytesLeft -= int64(len(response.Responses[i].Value))
 		}
 		total.Txn, total.Responses = cmp.Or(response.Txn, total.Txn), append(total.Responses, response.Responses...)
-		total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
+		total.Now, total.Guarantees = total.Now.Max(response.Now), append(total.Guarantees, response.Guarantees...)
 	}
 	return total, nil
 }

@@ -128,7 +128,7 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 	}
 	t.lockLog.lower(m.mark)
 	t.lockLog.marks++ // A delayed request must not release later locks.
-	t.grants.release(m.mark)
+	t.guarantees.release(m.mark)
 	t.mu.Unlock()
 	t.sendRelease(ctx, args, spans)
 }

@@ -74,7 +74,9 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
 		present.ReadTimestamp), hlc.Timestamp{}
-	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, LockMark: mark}
+	header := kvpb.Header{
+		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, LockMark: mark,
+	}
 	if o.Yields {
 		header.Mode = kvpb.ModeYield
 	}
@@ -84,10 +86,10 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	over := t.state.over() || t.txn.ID != present.ID
 	committing, prepared := t.state == stateCommitting, t.state == statePrepared
 	if err == nil && !over {
-		t.grants.add(response.Grants, 0)
-		endsEarly := func(g kvpb.Grant) bool { return g.Until.Less(t.grants.relied) }
-		if committing && slices.ContainsFunc(response.Grants, endsEarly) {
-			err = errCommitting // The commit that is in flight could outlast the grant.
+		t.guarantees.add(response.Guarantees, 0)
+		endsEarly := func(g kvpb.Guarantee) bool { return g.Until.Less(t.guarantees.relied) }
+		if committing && slices.ContainsFunc(response.Guarantees, endsEarly) {
+			err = errCommitting // The commit that is in flight could outlast the guarantee.
 		}
 	}
 	t.mu.Unlock()

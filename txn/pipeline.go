@@ -53,8 +53,8 @@ func (t *Txn) startFlush(ctx context.Context) error {
 		t.lockLog.add(span)
 		t.written.add(span)
 	})
-	checks, mark := t.held.checks(), t.lockLog.writeMark()
-	t.held.forget(&t.buffer)
+	checks, mark := t.watched.checks(), t.lockLog.writeMark()
+	t.watched.forget(&t.buffer)
 	t.buffer.reset()
 	// The flush must outlive the statement's context.
 	var flushCtx context.Context

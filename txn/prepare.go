@@ -123,15 +123,15 @@ func (t *Txn) prepareRecord(ctx context.Context) error {
 	}
 	var reads []kvpb.Span
 	t.mu.Lock()
-	t.grants = grants{}
+	t.guarantees = guarantees{}
 	switch {
 	case !t.hasIntents:
 		// The commit timestamp of a transaction without writes has no effect, so any one will do.
 		t.reads.reset()
-		t.held, t.options.AsOf = held{}, hlc.Timestamp{}
+		t.watched, t.options.AsOf = watched{}, hlc.Timestamp{}
 	case t.options.Isolation.IsWeak():
 		t.changeLocked().WriteTimestamp = t.txn.WriteTimestamp.Max(now)
-		if spans := t.held.validatedSpans(); len(spans) > 0 {
+		if spans := t.watched.validatedSpans(); len(spans) > 0 {
 			reads = joinClosest(mergeSpans(spans), maxSpanSetBytes)
 		}
 	default:

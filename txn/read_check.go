@@ -19,11 +19,12 @@ func (t *Txn) checkReads(ctx context.Context, b *Batch, kinds requestKinds) erro
 	if (t.readCheck.Load() == nil && t.options.Isolation != kvpb.Snapshot) || t.readsLatest(b, kinds) {
 		return nil
 	}
-	ignoresNewer := b.Mode.IsVisibleOnly() || b.Claim || b.Wait == kvpb.WaitSkip
+	ignoresNewer := b.Mode.IsVisibleOnly() || b.TryLock || b.Wait == kvpb.WaitSkip
 	for i := range b.Requests {
 		q := &b.Requests[i]
 		isRead := q.Kind == kvpb.Get || q.Kind == kvpb.Scan || q.Kind == kvpb.ReverseScan
-		meetsNewer := q.Kind == kvpb.Get && (q.Lock >= kvpb.LockShare || b.Mode == kvpb.ModeAwaitChanges) && !ignoresNewer
+		awaitsWriters := q.Lock >= kvpb.LockShare || b.Mode == kvpb.ModeAwaitChanges
+		meetsNewer := q.Kind == kvpb.Get && awaitsWriters && !ignoresNewer
 		if !isRead || meetsNewer {
 			continue
 		}

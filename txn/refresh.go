@@ -79,7 +79,7 @@ func (t *Txn) sendWithRefresh(
 			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 &&
 				(t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
 			if end != nil {
-				end.HoldUntil = t.held.until
+				end.ReadsValidUntil = t.watched.until
 			}
 		}
 		if end != nil && end.Commit && end.Prepare == nil {

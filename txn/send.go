@@ -33,7 +33,7 @@ type Batch struct {
 	AllWrites bool
 	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
 	// Serializable, or of any transaction if Untracked is set too. Constraint checks use it. At ReadCommitted it is
-	// implied for locking reads without View or Claim, unless their Mode is only for visible keys, so that a newer
+	// implied for locking reads without View or TryLock, unless their Mode is only for visible keys, so that a newer
 	// version does not fail them.
 	Latest bool
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
@@ -43,10 +43,10 @@ type Batch struct {
 	Validated bool
 	// Blind marks a batch of locking Gets from which the client learns only which keys exist. See blind_reads.go.
 	Blind bool
-	// Claim marks a batch of locking reads for which any of several keys will do. It locks only keys that are unlocked
-	// and unchanged since the snapshot, and only those count as read. With kvpb.WaitSkip, scans omit the other keys.
-	// With kvpb.WaitError, Gets also lock keys that do not exist, and fail with ErrNotClaimed for the others.
-	Claim bool
+	// TryLock marks a batch of locking reads for which any of several keys will do. It locks only keys that are
+	// unlocked and unchanged since the snapshot, and only those count as read. With kvpb.WaitSkip, scans omit the other
+	// keys. With kvpb.WaitError, Gets also lock keys that do not exist, and fail with ErrKeyInUse for the others.
+	TryLock bool
 	// Coarse marks a batch of lookups in one index that is one of very many. To save memory, its reads are tracked as
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
 	// or locked anything. See kvpb.ModeCoarse.
@@ -366,8 +366,8 @@ func (t *Txn) noteLocks(ctx context.Context, b *kvpb.BatchRequest, response *kvp
 		return err
 	}
 	t.lockAfterLocked(b.Requests, response.Responses)
-	crowded := t.grants.add(response.Grants, b.LockMark)
-	spills := crowded && t.grants.inMemory() >= t.db.config.SpillLocks
+	crowded := t.guarantees.add(response.Guarantees, b.LockMark)
+	spills := crowded && t.guarantees.inMemory() >= t.db.config.SpillLocks
 	t.mu.Unlock()
 	if spills {
 		return t.persistLocks(ctx)
@@ -426,8 +426,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		var readAt hlc.Timestamp
 		var err error
 		switch {
-		case b.Claim:
-			response, readAt, err = t.exchangeClaim(ctx, request)
+		case b.TryLock:
+			response, readAt, err = t.exchangeTryLock(ctx, request)
 		case latest:
 			response, readAt, err = t.exchangeLatest(ctx, request)
 		case earlier != nil:
@@ -454,7 +454,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		if !latest && earlier == nil {
 			var spans []kvpb.Span
-			if b.Claim && b.Wait == kvpb.WaitSkip {
+			if b.TryLock && b.Wait == kvpb.WaitSkip {
 				spans = lockedKeys(tracked, got)
 			} else {
 				spans = readSpans(tracked, got, coarse)
@@ -469,9 +469,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		if weak {
 			t.mu.Lock()
-			t.holdSystemReadsLocked(tracked, got, readAt)
+			t.watchSystemReadsLocked(tracked, got, readAt)
 			if b.Validated {
-				t.held.addValidated(readSpans(tracked, got, coarse), readAt)
+				t.watched.addValidated(readSpans(tracked, got, coarse), readAt)
 			}
 			t.mu.Unlock()
 		} else if locking {

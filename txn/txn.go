@@ -201,8 +201,8 @@ func (t *Txn) Savepoint() Savepoint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.savepoint = t.sequence
-	t.held.mark++
-	return Savepoint{sequence: t.sequence, epoch: t.txn.Epoch, mark: t.held.mark, id: t.txn.ID}
+	t.watched.mark++
+	return Savepoint{sequence: t.sequence, epoch: t.txn.Epoch, mark: t.watched.mark, id: t.txn.ID}
 }
 
 // RollbackTo undoes all writes since s and begins a statement. It keeps the transaction's read spans and locks. It
@@ -223,7 +223,7 @@ func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 		return errReleased
 	}
 	t.undoLocked(s.sequence)
-	t.held.rollback(s.mark)
+	t.watched.rollback(s.mark)
 	maps.DeleteFunc(t.reused, func(_ uint32, before int32) bool { return before >= s.sequence })
 	t.readSequence = t.sequence
 	return nil

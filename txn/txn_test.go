@@ -162,25 +162,25 @@ func TestRestartDiscardsWritesAndSavepoints(t *testing.T) {
 	}
 }
 
-func TestClaimsPassOverKeysInUse(t *testing.T) {
+func TestTryLockPassesOverKeysInUse(t *testing.T) {
 	db := onestore.Open(t).DB(t, 1)
 	commit(t, db, put("a", "1"), put("b", "1"), put("c", "1"))
 	other, x := db.Begin(txn.Options{}), db.Begin(txn.Options{})
 	mustSend(t, other, batch(locking(get("a"), kvpb.LockUpdate)))
 	commit(t, db, put("b", "2"))
-	claim := func(q kvpb.Request, wait kvpb.WaitPolicy) ([]kvpb.Response, error) {
+	tryLock := func(q kvpb.Request, wait kvpb.WaitPolicy) ([]kvpb.Response, error) {
 		return x.Send(t.Context(),
-			&txn.Batch{Requests: []kvpb.Request{locking(q, kvpb.LockUpdate)}, Claim: true, Wait: wait})
+			&txn.Batch{Requests: []kvpb.Request{locking(q, kvpb.LockUpdate)}, TryLock: true, Wait: wait})
 	}
-	for name, want := range map[string]error{"a": txn.ErrNotClaimed, "b": txn.ErrNotClaimed, "d": nil} {
-		if _, err := claim(get(name), kvpb.WaitError); !errors.Is(err, want) {
-			t.Errorf("claiming %s: %v", name, err)
+	for name, want := range map[string]error{"a": txn.ErrKeyInUse, "b": txn.ErrKeyInUse, "d": nil} {
+		if _, err := tryLock(get(name), kvpb.WaitError); !errors.Is(err, want) {
+			t.Errorf("locking %s: %v", name, err)
 		}
 	}
-	responses, err := claim(scanAll(), kvpb.WaitSkip)
+	responses, err := tryLock(scanAll(), kvpb.WaitSkip)
 	must(t, err)
 	if got := names(responses[0].Rows); got != "c" {
-		t.Errorf("claimed %q", got)
+		t.Errorf("locked %q", got)
 	}
 	// The keys that were passed over do not count as read, so their changes do not fail the commit.
 	commit(t, db, get("c"))

@@ -47,10 +47,10 @@ func checkStoreVersion(fs vfs.FS, dir string, b version.Binary) error {
 	return nil
 }
 
-// claim ties the store's data to the identity. A mismatch is not reported as damage, because a rebuild would then
+// markAsOwner ties the store's data to the identity. A mismatch is not reported as damage, because a rebuild would then
 // decommission the node that the identity really belongs to.
-func (id *identity) claim(e *engine.Engines) error {
-	err := e.Claim(fmt.Sprintf("%s/%d/%d", id.ClusterID, id.Node, id.Store))
+func (id *identity) markAsOwner(e *engine.Engines) error {
+	err := e.SetOwner(fmt.Sprintf("%s/%d/%d", id.ClusterID, id.Node, id.Store))
 	if errors.Is(err, engine.ErrOtherOwner) {
 		return hint(fmt.Errorf("store %s has the %s of node %d, but %w", e.Dir, identityFile, id.Node, err),
 			"put back the store's own files, or "+useNewStore)

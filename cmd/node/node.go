@@ -243,7 +243,7 @@ func (n *Node) start(ctx context.Context) error {
 		if n.identity, err = n.becomeMember(ctx); err != nil {
 			return err
 		}
-		if err := n.identity.claim(n.engines); err != nil {
+		if err := n.identity.markAsOwner(n.engines); err != nil {
 			return err
 		}
 	}

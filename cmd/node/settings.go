@@ -90,7 +90,7 @@ func (t topology) RestoreSettings(ctx context.Context, settings []byte) error {
 	return err
 }
 
-// closedLag returns how far closed timestamps trail the clock. It costs one atomic load.
+// closedLag returns how far closed timestamps lag behind the clock. It costs one atomic load.
 func (n *Node) closedLag() time.Duration {
 	return cmp.Or(time.Duration(n.followerReadLag.Load()), closedts.DefaultLag)
 }

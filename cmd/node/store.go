@@ -90,7 +90,7 @@ func (n *Node) openEngines() (err error) {
 	}
 	if n.identity == nil {
 		err = checkUnused(engines)
-	} else if err = n.identity.claim(engines); err == nil && !intact {
+	} else if err = n.identity.markAsOwner(engines); err == nil && !intact {
 		c.Logger.Warn("rewriting the store's identity, because a copy is missing or corrupt", "store", c.StoreDir)
 		err = writeIdentity(c.FS, c.StoreDir, *n.identity)
 	}

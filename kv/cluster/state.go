@@ -46,7 +46,7 @@ type Settings struct {
 	// TimeUntilDead is how long a node must be unreachable before its replicas are re-replicated. The default is 5
 	// minutes.
 	TimeUntilDead time.Duration `json:"timeUntilDead,omitempty"`
-	// FollowerReadLag is how far the closed timestamp trails the clock. The default is 3 s.
+	// FollowerReadLag is how far the closed timestamp lags behind the clock. The default is 3 s.
 	FollowerReadLag time.Duration `json:"followerReadLag,omitempty"`
 	// SnapshotRate limits the snapshots that a store sends, in bytes per second. The default is 52 MiB/s.
 	SnapshotRate int64 `json:"snapshotRate,omitempty"`

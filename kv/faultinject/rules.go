@@ -179,10 +179,11 @@ const (
 	// StoredLocksAreMet requires a request to wait for the locks that were moved to storage. If it is broken, it does
 	// not look at them.
 	StoredLocksAreMet
-	// CommitsWithinGrants requires a transaction to commit before the grants of its locks end. If it is broken, it
-	// commits at any time.
-	CommitsWithinGrants
-	// LostLocksAreNotRenewed forbids renewing a grant from before a failure. If it is broken, every renewal succeeds.
+	// CommitsWithinGuarantees requires a transaction to commit before the guarantees of its locks end. If it is broken,
+	// it commits at any time.
+	CommitsWithinGuarantees
+	// LostLocksAreNotRenewed forbids renewing a guarantee from before a failure. If it is broken, every renewal
+	// succeeds.
 	LostLocksAreNotRenewed
 	// CommitsWhileSessionLocksLast requires a transaction to commit before its session's advisory locks can expire. If
 	// it is broken, it commits at any time.
@@ -215,9 +216,9 @@ const (
 	// LongScansPassTheBarrier requires a scan that has postponed the clock barrier to pass it before it sends several
 	// requests. If it is broken, the scan can fail at an uncertain value.
 	LongScansPassTheBarrier
-	// CronCommitsAreFenced requires each commit of a pg_cron command to check and write the fence of its run. If it is
-	// broken, a run whose node has died or stalled takes effect again.
-	CronCommitsAreFenced
+	// CronCommitsNeedPermit requires each commit of a pg_cron command to check and write the permit of its run. If it
+	// is broken, a run whose node has died or stalled takes effect again.
+	CronCommitsNeedPermit
 	// CopiesReadOneSnapshot requires the copy of a database to read all rows at one timestamp. If it is broken, a
 	// branch has rows that were written after its time.
 	CopiesReadOneSnapshot
@@ -265,9 +266,9 @@ const (
 	// PeersAreRemembered requires a restarted node to try the addresses in its store. If it is broken, it tries only
 	// its join addresses.
 	PeersAreRemembered
-	// OldStoresAreFenced keeps an old copy or a clone of a member's store from acting as that member. If it is broken,
+	// OldStoresAreRefused keeps an old copy or a clone of a member's store from acting as that member. If it is broken,
 	// the copy is admitted.
-	OldStoresAreFenced
+	OldStoresAreRefused
 	// BackupsStayInTimeline lets a backup continue only a chain of its own history. If it is broken, it continues the
 	// newest one.
 	BackupsStayInTimeline
@@ -357,7 +358,7 @@ var names = [count]string{
 	PartialRowsAreLocked:         "the partial rows of an incremental view are locked",
 	LocksAreRecorded:             "every granted lock is recorded",
 	StoredLocksAreMet:            "requests wait for stored locks",
-	CommitsWithinGrants:          "a transaction commits within the grants of its locks",
+	CommitsWithinGuarantees:      "a transaction commits within the guarantees of its locks",
 	LostLocksAreNotRenewed:       "lost locks are not renewed",
 	CommitsWhileSessionLocksLast: "a transaction commits before its advisory locks expire",
 	ChangedRowsAreRechecked:      "changed rows are rechecked",
@@ -370,7 +371,7 @@ var names = [count]string{
 	CommandsDeclareCommits:       "a command names its commits",
 	ShortScansAreComplete:        "a short scan returns all its rows",
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
-	CronCommitsAreFenced:         "a cron job commits through its fence",
+	CronCommitsNeedPermit:        "a cron job commits through its permit",
 	CopiesReadOneSnapshot:        "the copy of a database reads one snapshot",
 	RowLocksOrderCommits:         "row locks order commits",
 	AdvisoryLocksOrderCommits:    "advisory locks order commits",
@@ -386,7 +387,7 @@ var names = [count]string{
 	StrangersAreIgnored:          "a stranger is merely unreachable",
 	InitIsAgreed:                 "nodes agree on one cluster",
 	PeersAreRemembered:           "a store remembers its peers",
-	OldStoresAreFenced:           "an old copy of a store is no member",
+	OldStoresAreRefused:          "an old copy of a store is no member",
 	BackupsStayInTimeline:        "a backup continues only its own timeline",
 	RestoresStayInTimeline:       "a restore follows one timeline",
 	SchedulesFollowRenames:       "a schedule follows its database",

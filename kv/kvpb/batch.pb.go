@@ -157,8 +157,8 @@ const (
 	// PollChanges returns in Changes the versions that the range of Key has committed since an earlier poll. It must be
 	// alone in a non-transactional batch without a timestamp. See package rangefeed.
 	PollChanges Kind = 40
-	// RenewLocks confirms that no lock in [Key, EndKey) has been lost since RefreshFrom, and returns a new Grant for each
-	// range. Otherwise it fails with a TransactionAbortedError with AbortLockLost.
+	// RenewLocks confirms that no lock in [Key, EndKey) has been lost since RefreshFrom, and returns a new Guarantee for
+	// each range. Otherwise it fails with a TransactionAbortedError with AbortLockLost.
 	RenewLocks Kind = 45
 )
 
@@ -401,16 +401,16 @@ type EndTxnArgs struct {
 	// InFlightWrites are concurrent writes whose success is not yet confirmed. If there are any, the record becomes
 	// Staging instead of Committed.
 	InFlightWrites []SequencedWrite
-	// Deadline, if set, is the latest allowed commit timestamp, such as the end of a Grant or catalog lease. A later
+	// Deadline, if set, is the latest allowed commit timestamp, such as the end of a Guarantee or catalog lease. A later
 	// commit is a TransactionRetryError.
 	Deadline hlc.Timestamp
 	// Parallel allows a parallel commit: the router sends the batch's writes to other ranges concurrently with EndTxn,
 	// as in-flight writes, instead of before it. Ranges ignore the field.
 	Parallel bool
-	// HoldUntil is used below Serializable. It is the timestamp up to which those of the transaction's reads that it
-	// validates are unchanged. A later commit is a TransactionRetryError with RetrySerializable. It is empty if
-	// there are no such reads.
-	HoldUntil hlc.Timestamp
+	// ReadsValidUntil is used below Serializable. It is the timestamp up to which those of the transaction's reads that
+	// it validates are unchanged. A later commit is a TransactionRetryError with RetrySerializable. It is empty if there
+	// are no such reads.
+	ReadsValidUntil hlc.Timestamp
 	// Prepare, with Commit, makes all checks of a commit and then marks the record as prepared instead of committing it.
 	// The request must be alone in its batch. It is idempotent.
 	Prepare *Preparation
@@ -513,13 +513,13 @@ type BatchResponse struct {
 	LockWaitTime time.Duration
 	// Contention describes the individual waits.
 	Contention []Contention
-	// Grants has an element for each range on which the batch has taken or renewed locks.
-	Grants []Grant
+	// Guarantees has an element for each range on which the batch has taken or renewed locks.
+	Guarantees []Guarantee
 }
 
-// Grant is a leaseholder's promise about the locks that it has recorded in its memory: unless their transaction is
+// Guarantee is a leaseholder's promise about the locks that it has recorded in its memory: unless their transaction is
 // aborted, no leaseholder gives a conflicting lock to another one before Until, whatever fails.
-type Grant struct {
+type Guarantee struct {
 	Span       Span // covers the locked keys
 	Range      RangeID
 	Generation int64
@@ -967,7 +967,7 @@ func (m *EndTxnArgs) Append(b []byte) []byte {
 	}
 	b = wire.AppendTimestamp(b, 4, m.Deadline)
 	b = wire.AppendBool(b, 5, m.Parallel)
-	b = wire.AppendTimestamp(b, 6, m.HoldUntil)
+	b = wire.AppendTimestamp(b, 6, m.ReadsValidUntil)
 	if m.Prepare != nil {
 		b = wire.AppendMessage(b, 7, m.Prepare.Append)
 	}
@@ -992,7 +992,7 @@ func (m *EndTxnArgs) Unmarshal(b []byte) error {
 		case 5:
 			m.Parallel = d.Bool()
 		case 6:
-			m.HoldUntil = d.Timestamp()
+			m.ReadsValidUntil = d.Timestamp()
 		case 7:
 			m.Prepare = new(Preparation)
 			d.Check(m.Prepare.Unmarshal(d.Bytes()))
@@ -1226,8 +1226,8 @@ func (m *BatchResponse) Append(b []byte) []byte {
 	for i := range m.Contention {
 		b = wire.AppendMessage(b, 7, m.Contention[i].Append)
 	}
-	for i := range m.Grants {
-		b = wire.AppendMessage(b, 10, m.Grants[i].Append)
+	for i := range m.Guarantees {
+		b = wire.AppendMessage(b, 10, m.Guarantees[i].Append)
 	}
 	return b
 }
@@ -1256,15 +1256,15 @@ func (m *BatchResponse) Unmarshal(b []byte) error {
 			m.Contention = append(m.Contention, Contention{})
 			d.Check(m.Contention[len(m.Contention)-1].Unmarshal(d.Bytes()))
 		case 10:
-			m.Grants = append(m.Grants, Grant{})
-			d.Check(m.Grants[len(m.Grants)-1].Unmarshal(d.Bytes()))
+			m.Guarantees = append(m.Guarantees, Guarantee{})
+			d.Check(m.Guarantees[len(m.Guarantees)-1].Unmarshal(d.Bytes()))
 		}
 	}
 	return d.Err()
 }
 
 // Append appends the encoding of m to b.
-func (m *Grant) Append(b []byte) []byte {
+func (m *Guarantee) Append(b []byte) []byte {
 	b = wire.AppendMessage(b, 1, m.Span.Append)
 	b = wire.AppendInt(b, 2, int64(m.Range))
 	b = wire.AppendInt(b, 3, m.Generation)
@@ -1277,7 +1277,7 @@ func (m *Grant) Append(b []byte) []byte {
 }
 
 // Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
-func (m *Grant) Unmarshal(b []byte) error {
+func (m *Guarantee) Unmarshal(b []byte) error {
 	d := wire.NewDecoder(b)
 	for d.Next() {
 		switch d.Field() {

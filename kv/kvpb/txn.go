@@ -51,9 +51,9 @@ func (r *ResolveArgs) Ended() *Transaction {
 	return &Transaction{TxnMeta: r.Txn, Status: r.Status, IgnoredSeqNums: r.IgnoredSeqNums, Implicit: r.Implicit}
 }
 
-// GrantDuration is how far ahead of its clock a leaseholder may set Grant.Until. A transaction that commits later
-// needs one more round trip. It must be well below the duration of a lease.
-const GrantDuration = time.Second
+// GuaranteeDuration is how far ahead of its clock a leaseholder may set Guarantee.Until. A transaction that commits
+// later needs one more round trip. It must be well below the duration of a lease.
+const GuaranteeDuration = time.Second
 
 // MinExpiry is how long after its start or its last heartbeat a transaction cannot be taken for abandoned, unless its
 // gateway is down. See Transaction.HoldsSessionLocks.

@@ -184,7 +184,7 @@ func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, kind bound
 		}
 		c.Split.Right.Sticky, c.Split.Right.ForLoad = kind.sticky, kind.forLoad
 		done = c.Split
-		s.claimMetaUpdate(&update, d, c.Split)
+		s.reserveMetaUpdate(&update, d, c.Split)
 		return s.copyRangeState(batch, d.Start, key)
 	})
 	if err == nil {
@@ -204,8 +204,8 @@ type splitMetaUpdate struct {
 	parts *raftstore.SplitTrigger
 }
 
-// claimMetaUpdate keeps the publish queue from publishing the descriptors of a split.
-func (s *Server) claimMetaUpdate(n *splitMetaUpdate, whole *kvpb.RangeDescriptor, parts *raftstore.SplitTrigger) {
+// reserveMetaUpdate keeps the publish queue from publishing the descriptors of a split.
+func (s *Server) reserveMetaUpdate(n *splitMetaUpdate, whole *kvpb.RangeDescriptor, parts *raftstore.SplitTrigger) {
 	if s.queues.isPublished(whole) {
 		n.whole, n.parts = whole, parts
 		s.queues.setPublished(&parts.Left, &parts.Right)

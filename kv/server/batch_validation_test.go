@@ -11,12 +11,13 @@ import (
 // TestHeadersThatAreAccepted tries each mode with each option and each kind of request.
 func TestHeadersThatAreAccepted(t *testing.T) {
 	key := []byte("\x04a")
+	moved := kvpb.Revision{Successor: key, Timestamp: hlc.Timestamp{WallTime: 1}}
 	requests := map[string]kvpb.Request{
 		"get":          {Kind: kvpb.Get, Key: key},
 		"scan":         {Kind: kvpb.Scan, Key: key, EndKey: []byte("\x04b")},
 		"locking get":  {Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate},
 		"locking scan": {Kind: kvpb.Scan, Key: key, EndKey: []byte("\x04b"), Lock: kvpb.LockUpdate},
-		"follow":       kvpb.FollowRequest(kvpb.Revision{Successor: key, Timestamp: hlc.Timestamp{WallTime: 1}}, kvpb.LockUpdate),
+		"follow":       kvpb.FollowRequest(moved, kvpb.LockUpdate),
 		"put":          {Kind: kvpb.Put, Key: key},
 	}
 	locking := []string{"locking get", "locking scan"}

@@ -54,7 +54,7 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 		return nil, err
 	}
 	x.complete(response)
-	x.grant(response)
+	x.guarantee(response)
 	return response, nil
 }
 

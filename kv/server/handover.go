@@ -16,7 +16,7 @@ import (
 
 // This file hands unreplicated state to the next leaseholder during a lease transfer: the row locks of locking reads,
 // and the outcomes of transactions that are anchored on the range and have no record. A leaseholder that dies hands
-// over nothing. The holders of its locks (see grants.go) and the transactions whose state is unknown then fail with
+// over nothing. The holders of its locks (see guarantees.go) and the transactions whose state is unknown then fail with
 // 40001. handover.proto defines the state.
 
 // decision is a leaseholder's decision about a transaction without a record. how is 0 if the transaction was only

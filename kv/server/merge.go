@@ -84,7 +84,7 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 	if slices.ContainsFunc(r.raft.Descriptor().Replicas, s.cannotFollow) {
 		return &kvpb.UnavailableError{Cause: "not all replicas could take part in a merge"}
 	}
-	release, ok := r.raft.Hold()
+	release, ok := r.raft.LockDescriptor()
 	if !ok {
 		return unavailable(raftstore.ErrBusy)
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // This file implements MVCC garbage collection, which deletes the versions that no read at or above the range's GC
-// threshold can see. The threshold trails the clock by the TTL of the kv/retention policy, and stops at protected
+// threshold can see. The threshold lags behind the clock by the TTL of the kv/retention policy, and stops at protected
 // timestamps. Reads below it are refused.
 //
 // Once a protected timestamp has been verified, every later collection respects it. The range refuses a collection

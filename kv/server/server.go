@@ -87,7 +87,7 @@ type Config struct {
 	// CheckInterval is the time between two consistency checks of a range. The default is DefaultCheckInterval, and a
 	// negative value disables the checks.
 	CheckInterval time.Duration
-	// ClosedLag returns how far the closed timestamp trails the clock. It is called for each write. If it is nil,
+	// ClosedLag returns how far the closed timestamp lags behind the clock. It is called for each write. If it is nil,
 	// closedts.DefaultLag applies.
 	ClosedLag func() time.Duration
 	// OnProposalEnd is passed to raftstore.Config.
@@ -240,7 +240,7 @@ func (s *Server) HandleSnapshot(ctx context.Context, h raftstore.SnapshotHeader,
 // responsible for closing the engines.
 func (s *Server) Close() {
 	s.cancel()
-	s.outlastGrants()
+	s.outlastGuarantees()
 	s.store.Close() // This fails all proposals.
 	for !s.serving.TryLock() {
 		// Make the requests that wait for locks give up.

@@ -146,7 +146,7 @@ func (x *execution) prepareEnd() error {
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: x.writeAt}
 	}
 	if x.txn.Isolation.IsWeak() {
-		if end.HoldUntil.IsEmpty() || x.writeAt.LessEq(end.HoldUntil) {
+		if end.ReadsValidUntil.IsEmpty() || x.writeAt.LessEq(end.ReadsValidUntil) {
 			return nil
 		}
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: x.writeAt}

@@ -54,8 +54,8 @@ package closedts
 
 import "time"
 
-// DefaultLag is how far the closed timestamp trails the clock by default. A transaction that runs longer has its writes
-// pushed above the closed timestamp and must refresh its reads.
+// DefaultLag is how far the closed timestamp lags behind the clock by default. A transaction that runs longer has its
+// writes pushed above the closed timestamp and must refresh its reads.
 const DefaultLag = 3 * time.Second
 
 // Interval is the time between two side transport messages to a store.

@@ -231,7 +231,7 @@ func TestMixedCopiesAreRefused(t *testing.T) {
 		for i := from; i < to; i++ {
 			e, err := openStore(fs, i > 0)
 			must(t, err)
-			must(t, e.Claim(owner))
+			must(t, e.SetOwner(owner))
 			commit(t, e, i, i+1, len(owner))
 			must(t, e.State.Set(key(i), []byte(owner), pebble.NoSync))
 			must(t, e.State.Flush())
@@ -257,7 +257,7 @@ func TestMixedCopiesAreRefused(t *testing.T) {
 			}
 			e, err := openStore(fs, true)
 			if err == nil {
-				err = errors.Join(e.Claim("own"), e.Close())
+				err = errors.Join(e.SetOwner("own"), e.Close())
 			}
 			if !isDamage(err) && !errors.Is(err, engine.ErrOtherOwner) {
 				t.Errorf("opening a store with the %s copy's %s returned %v", name, entries, err)

@@ -90,7 +90,7 @@ type watermarkFS struct {
 	// generation is the number of Log's OPTIONS file, which Pebble replaces whenever it opens the database. A higher
 	// number on disk shows that the watermarks are outdated, because the files come from different copies.
 	generation uint64            // guarded by mu
-	owner      uint64            // guarded by mu; a hash of the name given to Engines.Claim, or 0
+	owner      uint64            // guarded by mu; a hash of the name given to Engines.SetOwner, or 0
 	marks      []watermark       // guarded by mu; in the order of creation
 	sector     [sectorBytes]byte // guarded by mu
 }
@@ -131,12 +131,12 @@ func openWatermarks(o Options) (*watermarkFS, error) {
 	return w, nil
 }
 
-// ErrOtherOwner reports that the databases of a store were claimed under another name.
+// ErrOtherOwner reports that the databases of a store belong to another store.
 var ErrOtherOwner = errors.New("its data belongs to another store")
 
-// Claim durably ties the databases to a name that no other store has. It returns ErrOtherOwner if they are already
+// SetOwner durably ties the databases to a name that no other store has. It returns ErrOtherOwner if they are already
 // tied to another name.
-func (e *Engines) Claim(name string) error {
+func (e *Engines) SetOwner(name string) error {
 	hash := sha256.Sum256([]byte(name))
 	owner := binary.BigEndian.Uint64(hash[:]) | 1
 	w := e.watermarks

@@ -328,7 +328,7 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 		}
 		prefixes[i] = prefix
 	}
-	if err := k.claim(ctx, l.table, prefixes); err != nil {
+	if err := k.lockAndDelete(ctx, l.table, prefixes); err != nil {
 		return err
 	}
 	if err := k.deleteExpiredWithKeys(ctx, layout, prefixes); err != nil {
@@ -352,13 +352,13 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	return nil
 }
 
-// claim locks keys that never have a value, and deletes them. The tombstones make the commit conflict with that of
-// another claimant even if the locks, which are not replicated, have been lost.
-func (k *keyChecks) claim(ctx context.Context, t *catalog.Table, claimed [][]byte) error {
-	if err := k.get(ctx, t, claimed, kvpb.LockUpdate, ignoreKey); err != nil {
+// lockAndDelete locks keys that never have a value, and deletes them. The tombstones make the commit conflict with that
+// of another caller even if the locks, which are not replicated, have been lost.
+func (k *keyChecks) lockAndDelete(ctx context.Context, t *catalog.Table, keys [][]byte) error {
+	if err := k.get(ctx, t, keys, kvpb.LockUpdate, ignoreKey); err != nil {
 		return err
 	}
-	for part := range slices.Chunk(claimed, maxGets) {
+	for part := range slices.Chunk(keys, maxGets) {
 		batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Requests: make([]kvpb.Request, len(part))}
 		for i, key := range part {
 			batch.Requests[i] = kvpb.Request{Kind: kvpb.Delete, Key: key}

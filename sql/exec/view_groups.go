@@ -20,7 +20,7 @@ import (
 // groupWriter writes the partial rows and the input rows of an incremental view with aggregates.
 //
 // It adds up the changes of each group in memory. It then locks those partial rows of the group that are neither in use
-// nor newer than the snapshot, and merges them and the changes into one. If there is no such row, it claims an unused
+// nor newer than the snapshot, and merges them and the changes into one. If there is no such row, it takes an unused
 // slot. So it never waits for another writer, and a group has about as many partial rows as concurrent writers.
 type groupWriter struct {
 	writer  *tableWriter
@@ -158,10 +158,10 @@ func (g *groupWriter) flush(ctx context.Context) error {
 	return g.writer.send(ctx) // The next flush must see these rows.
 }
 
-func (g *groupWriter) claim(ctx context.Context, wait kvpb.WaitPolicy, r []kvpb.Request) ([]kvpb.Response, error) {
-	b := &txn.Batch{Requests: r, Wait: wait, Claim: true, AllWrites: true}
+func (g *groupWriter) tryLock(ctx context.Context, wait kvpb.WaitPolicy, r []kvpb.Request) ([]kvpb.Response, error) {
+	b := &txn.Batch{Requests: r, Wait: wait, TryLock: true, AllWrites: true}
 	if faultinject.Broken(faultinject.PartialRowsAreLocked) {
-		b.Wait, b.Claim, b.Untracked = kvpb.WaitBlock, false, true
+		b.Wait, b.TryLock, b.Untracked = kvpb.WaitBlock, false, true
 		for i := range r {
 			r[i].Lock = kvpb.LockNone
 		}
@@ -175,7 +175,7 @@ func (g *groupWriter) store(ctx context.Context, changes []*groupChange) error {
 	for i, c := range changes {
 		scans[i] = kvpb.Request{Kind: kvpb.Scan, Key: c.prefix, EndKey: keys.PrefixEnd(c.prefix), Lock: kvpb.LockUpdate}
 	}
-	found, err := g.claim(ctx, kvpb.WaitSkip, scans)
+	found, err := g.tryLock(ctx, kvpb.WaitSkip, scans)
 	if err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func (g *groupWriter) store(ctx context.Context, changes []*groupChange) error {
 		return nil
 	}
 	// Most such groups are new, so that their first slots are unused.
-	if err := g.storeInSlot(ctx, unplaced, 0); !errors.Is(err, txn.ErrNotClaimed) {
+	if err := g.storeInSlot(ctx, unplaced, 0); !errors.Is(err, txn.ErrKeyInUse) {
 		return err
 	}
 	for i := range unplaced {
@@ -205,14 +205,14 @@ func (g *groupWriter) store(ctx context.Context, changes []*groupChange) error {
 // storeInAnySlot tries a random slot from ranges of doubling size. Small numbers are preferred so that keys are reused,
 // because a reader must step over every key that has been deleted and not yet garbage collected.
 func (g *groupWriter) storeInAnySlot(ctx context.Context, change []*groupChange) error {
-	err := txn.ErrNotClaimed
-	for first := int64(1); first > 0 && errors.Is(err, txn.ErrNotClaimed); first *= 2 {
+	err := txn.ErrKeyInUse
+	for first := int64(1); first > 0 && errors.Is(err, txn.ErrKeyInUse); first *= 2 {
 		err = g.storeInSlot(ctx, change, first+rand.Int64N(first))
 	}
 	return err
 }
 
-// storeInSlot stores changes in one slot of their groups. It stores none if it returns txn.ErrNotClaimed.
+// storeInSlot stores changes in one slot of their groups. It stores none if it returns txn.ErrKeyInUse.
 func (g *groupWriter) storeInSlot(ctx context.Context, changes []*groupChange, slot int64) error {
 	gets := make([]kvpb.Request, len(changes))
 	for i, c := range changes {
@@ -223,7 +223,7 @@ func (g *groupWriter) storeInSlot(ctx context.Context, changes []*groupChange, s
 		}
 		gets[i] = kvpb.Request{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}
 	}
-	found, err := g.claim(ctx, kvpb.WaitError, gets)
+	found, err := g.tryLock(ctx, kvpb.WaitError, gets)
 	for i := 0; i < len(changes) && err == nil; i++ {
 		if c := changes[i]; found[i].Value != nil {
 			err = g.merge(ctx, c, []kvpb.KeyValue{{Key: gets[i].Key, Value: found[i].Value}})

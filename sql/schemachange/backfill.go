@@ -345,12 +345,12 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.In
 	}
 	batch := &txn.Batch{}
 	check := &txn.Batch{} // reads the keys that must not exist yet
-	type claim struct {
+	type uniqueEntry struct {
 		layout *rowenc.Layout
 		row    []types.Datum
 		value  []byte
 	}
-	var claims []claim
+	var checked []uniqueEntry
 	width := len(b.target.Columns)
 	seen := map[string]bool{}
 	for _, row := range rows {
@@ -383,7 +383,7 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.In
 				return b.duplicate(l.Layout, row)
 			}
 			seen[string(key)] = true
-			claims = append(claims, claim{l.Layout, row, value})
+			checked = append(checked, uniqueEntry{l.Layout, row, value})
 			check.Requests = append(check.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
 		}
 	}
@@ -396,7 +396,7 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.In
 			if responses[i].Value == nil {
 				continue
 			}
-			c := claims[i]
+			c := checked[i]
 			if !b.concurrent || !sameRow(c.layout, responses[i].Value, c.value) {
 				return b.duplicate(c.layout, c.row)
 			}

@@ -109,7 +109,7 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 		if check.Name, err = c.names.constraint(ctx, t.Name, column, "check"); err != nil {
 			return err
 		}
-	} else if err := c.claimConstraintName(check.Name); err != nil {
+	} else if err := c.reserveConstraintName(check.Name); err != nil {
 		return err
 	}
 	if check.OID, err = env.catalog.NewID(ctx); err != nil {
@@ -137,9 +137,9 @@ func inOrderOfUse(b bound) (columns []catalog.ColumnID) {
 	return columns
 }
 
-// claimConstraintName reserves the name that the user has given to a check or foreign key constraint. It fails if the
+// reserveConstraintName reserves the name that the user has given to a check or foreign key constraint. It fails if the
 // table already has a constraint of that name.
-func (c *tableChange) claimConstraintName(name string) error {
+func (c *tableChange) reserveConstraintName(name string) error {
 	if constraintNames(c.table)[name] {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists", name, c.table.Name)
 	}
@@ -206,7 +206,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		if f.Name, err = c.names.constraint(ctx, t.Name, columnPart(k.Columns), "fkey"); err != nil {
 			return 0, err
 		}
-	} else if err := c.claimConstraintName(f.Name); err != nil {
+	} else if err := c.reserveConstraintName(f.Name); err != nil {
 		return 0, err
 	}
 	for i := range f.Columns {

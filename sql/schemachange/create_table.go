@@ -392,8 +392,8 @@ func (c *tableChange) exclusionIndex(ctx context.Context, k *keySpec) (catalog.I
 	return ix, c.nameConstraintIndex(ctx, &ix, names, "excl")
 }
 
-// nameConstraintIndex gives the index of a constraint its IDs, and claims its name. If it has none, it chooses one from
-// the names of its columns and a suffix.
+// nameConstraintIndex gives the index of a constraint its IDs, and reserves its name. If it has none, it chooses one
+// from the names of its columns and a suffix.
 func (c *tableChange) nameConstraintIndex(
 	ctx context.Context, ix *catalog.Index, columns []string, suffix string,
 ) (err error) {

@@ -17,7 +17,7 @@ const archiveIntroduction = `# Continuous archiving
 
 pgbench runs its TPC-B script at scale 8 with eight clients on one node, with and without a continuous schedule that
 writes to a directory. The order of the phases cancels a steady drift. Each phase begins after the schedule's backup has
-ended, and its first five seconds are not counted, because the archive trails the load by up to that much.
+ended, and its first five seconds are not counted, because the archive lags behind the load by up to that much.
 `
 
 // archive measures the cost of continuous archiving in eight phases of the given seconds, and writes the page.

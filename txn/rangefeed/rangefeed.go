@@ -46,7 +46,7 @@ type Config struct {
 	// then wait for the resolved timestamp. Otherwise they are delivered at once, and those of each key in ascending
 	// order, but a run of them may be repeated.
 	Ordered bool
-	// Lag is how far the resolved timestamp trails the clock, and Interval is how often it advances. Both must be
+	// Lag is how far the resolved timestamp lags behind the clock, and Interval is how often it advances. Both must be
 	// positive.
 	Lag, Interval time.Duration
 

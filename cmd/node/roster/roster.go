@@ -189,7 +189,7 @@ func (r *Roster) learnLocked(id kvpb.NodeID, m Member) {
 
 // judge first rules out that the peer is a stranger, because only a member is believed about the node itself.
 func judge(own, peer *Greeting) Verdict {
-	fenced := !faultinject.Broken(faultinject.OldStoresAreFenced)
+	refusesOld := !faultinject.Broken(faultinject.OldStoresAreRefused)
 	seen := peer.Members[own.Node].Lineage
 	switch {
 	case peer.ClusterID == "":
@@ -204,13 +204,13 @@ func judge(own, peer *Greeting) Verdict {
 		return Self
 	case peer.Node == own.Node:
 		return Twin
-	case fenced && own.contradicts(&peer.Record):
+	case refusesOld && own.contradicts(&peer.Record):
 		return OtherHistory
 	case own.hasRemoved(peer.Node):
 		return PeerGone
-	case fenced && peer.Lineage.isSupersededBy(own.Members[peer.Node].Lineage):
+	case refusesOld && peer.Lineage.isSupersededBy(own.Members[peer.Node].Lineage):
 		return PeerOutdated
-	case fenced && (own.Lineage.forks(seen) || own.Lineage.Tick < seen.Tick):
+	case refusesOld && (own.Lineage.forks(seen) || own.Lineage.Tick < seen.Tick):
 		return SelfOutdated // This precedes SelfGone, so that an interrupted rebuild continues.
 	case peer.hasRemoved(own.Node):
 		return SelfGone

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// archiveDelay is how far the archive's reads trail the clock. It is the default lag of closed timestamps, below
-	// which no transaction can write anyway.
+	// archiveDelay is how far the archive's reads lag behind the clock. It is the default lag of closed timestamps,
+	// below which no transaction can write anyway.
 	archiveDelay = 3 * time.Second
 	// segmentInterval is the time between two segments.
 	segmentInterval = 2 * time.Second

@@ -200,7 +200,7 @@ func mayContinue(own archive.Lineage, m *archive.Manifest) bool {
 // commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
 // passphrase, so it examines the location again, under a lock.
 func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *archive.Manifest) error {
-	if err := a.Claim(ctx, m); err != nil {
+	if err := a.ReserveID(ctx, m); err != nil {
 		return err
 	}
 	if m.Continuous {

@@ -190,7 +190,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}
 	defer out.close()
 	if files, ok := out.(*fileSink); ok {
-		if err := files.claim(ctx, schema.Tables); err != nil {
+		if err := files.writeMarker(ctx, schema.Tables); err != nil {
 			return 0, err
 		}
 	}

@@ -73,9 +73,9 @@ func newFileSink(r *Request, memory budget.Pool) (sink, error) {
 // names that begin with an underscore.
 const marker = "_changefeed"
 
-// claim writes the marker. The error is 55000 if the location has any other file, and 0A000 if the format cannot hold a
-// table.
-func (f *fileSink) claim(ctx context.Context, tables []*rowfeed.Table) error {
+// writeMarker marks the location as used. The error is 55000 if the location has any other file, and 0A000 if the
+// format cannot hold a table.
+func (f *fileSink) writeMarker(ctx context.Context, tables []*rowfeed.Table) error {
 	for _, t := range tables {
 		if _, err := f.begin(t, f.request.Format == Parquet); err != nil {
 			return err

@@ -6,9 +6,9 @@
 //
 // No decision rests on the claim of the endless job, so two nodes may both believe that they hold it. One transaction
 // moves a job's position past a scheduled time and creates the run for it. A run whose node has died is repeated only
-// if its fence shows that it has committed nothing, and the new attempt takes the fence away from the old one.
+// if its permit shows that it has committed nothing, and the new attempt takes the permit away from the old one.
 //
-// Transactions lock a job's position before its fence.
+// Transactions lock a job's position before its permit.
 package cron
 
 import (

@@ -15,11 +15,11 @@ import (
 )
 
 // The scheduler keeps two JSON values for each row of cron.job. Backups and copies of the database omit them. They are
-// separate because the scheduler reads all positions every second, which would push the commits that write fences.
+// separate because the scheduler reads all positions every second, which would push the commits that write permits.
 //
 //	/system/job-state/<jobID>/<ID of the table>/p/<jobid>    position
-//	/system/job-state/<jobID>/<ID of the table>/f/<jobid>    fence
-const positionKind, fenceKind = 'p', 'f'
+//	/system/job-state/<jobID>/<ID of the table>/f/<jobid>    permit
+const positionKind, permitKind = 'p', 'f'
 
 // position says when a job runs next.
 type position struct {
@@ -63,8 +63,8 @@ type attempt struct {
 	Number int   `json:"number"`
 }
 
-// fence names the only attempt that may commit. Each of its transactions that writes anything also writes the fence.
-type fence struct {
+// permit names the only attempt that may commit. Each of its transactions that writes anything also writes the permit.
+type permit struct {
 	Attempt attempt `json:"attempt"`
 	// Committed is set by any such transaction, and Complete by the one that ends the command.
 	Committed bool `json:"committed,omitempty"`
@@ -80,7 +80,7 @@ func stateKey(table catalog.ID, kind byte, job int64) []byte {
 }
 
 // lock locks a key and returns its newest value, which is the zero value if there is none.
-func lock[T position | fence](ctx context.Context, t *txn.Txn, key []byte) (value T, _ error) {
+func lock[T position | permit](ctx context.Context, t *txn.Txn, key []byte) (value T, _ error) {
 	found, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}}, AllWrites: true, Latest: true,
 	})
@@ -91,7 +91,7 @@ func lock[T position | fence](ctx context.Context, t *txn.Txn, key []byte) (valu
 }
 
 // store writes a value. It deletes the key for the zero value.
-func store[T position | fence](ctx context.Context, t *txn.Txn, key []byte, value T) (err error) {
+func store[T position | permit](ctx context.Context, t *txn.Txn, key []byte, value T) (err error) {
 	request := kvpb.Request{Kind: kvpb.Delete, Key: key}
 	if value != *new(T) {
 		request.Kind = kvpb.Put
@@ -134,7 +134,7 @@ func deleteOrphans(ctx context.Context, x *catalog.Transaction) error {
 	rows, err := scan(ctx, x.Txn(), prefix)
 	for i := 0; i < len(rows) && err == nil; i++ {
 		if schema.Get(catalog.ID(binary.BigEndian.Uint32(rows[i].Key[len(prefix):]))) == nil {
-			err = store(ctx, x.Txn(), rows[i].Key, fence{})
+			err = store(ctx, x.Txn(), rows[i].Key, permit{})
 		}
 	}
 	return err

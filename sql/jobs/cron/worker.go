@@ -44,7 +44,7 @@ type task struct {
 
 func (w worker) key(kind byte) []byte { return stateKey(w.table, kind, w.job) }
 
-// update calls change in a transaction with the job's locked position and fence, and stores both.
+// update calls change in a transaction with the job's locked position and permit, and stores both.
 func (w worker) update(ctx context.Context, change func(context.Context, *ledger) error) error {
 	return w.service.inDatabase(ctx, w.database, "", func(ctx context.Context, s session) (err error) {
 		if s.table != w.table { // The extension has been created anew.
@@ -54,13 +54,13 @@ func (w worker) update(ctx context.Context, change func(context.Context, *ledger
 		if l.position, err = lock[position](ctx, t, w.key(positionKind)); err != nil {
 			return err
 		}
-		if l.fence, err = lock[fence](ctx, t, w.key(fenceKind)); err != nil {
+		if l.permit, err = lock[permit](ctx, t, w.key(permitKind)); err != nil {
 			return err
 		}
 		if err := change(ctx, l); err != nil {
 			return err
 		}
-		return cmp.Or(store(ctx, t, w.key(positionKind), l.position), store(ctx, t, w.key(fenceKind), l.fence))
+		return cmp.Or(store(ctx, t, w.key(positionKind), l.position), store(ctx, t, w.key(permitKind), l.permit))
 	})
 }
 
@@ -102,21 +102,21 @@ func (w worker) execute(ctx context.Context, t task) (string, error) {
 	t.Connected = func(pid int32) {
 		// The process ID is only shown, so the command runs even if it cannot be recorded.
 		_ = w.update(ctx, func(ctx context.Context, l *ledger) error {
-			if l.fence.Attempt != t.attempt {
+			if l.permit.Attempt != t.attempt {
 				return nil
 			}
 			return l.record(ctx, fmt.Sprintf("status = 'running', job_pid = %d", pid))
 		})
 	}
 	t.BeforeCommit = func(ctx context.Context, own *txn.Txn, last bool) error {
-		if faultinject.Broken(faultinject.CronCommitsAreFenced) {
+		if faultinject.Broken(faultinject.CronCommitsNeedPermit) {
 			return nil
 		}
-		f, err := lock[fence](ctx, own, w.key(fenceKind))
+		f, err := lock[permit](ctx, own, w.key(permitKind))
 		if err != nil || f.Attempt != t.attempt {
 			return cmp.Or[error](err, pgerror.New(pgerror.QueryCanceled, "the run has been canceled or taken over"))
 		}
-		return store(ctx, own, w.key(fenceKind), fence{Attempt: t.attempt, Committed: true, Complete: last})
+		return store(ctx, own, w.key(permitKind), permit{Attempt: t.attempt, Committed: true, Complete: last})
 	}
 	return w.service.node.RunCommand(ctx, t.Command)
 }
@@ -126,7 +126,7 @@ type ledger struct {
 	session
 	job      int64
 	position position
-	fence    fence
+	permit   permit
 }
 
 // readJob returns the zero task if the job is not active.
@@ -143,7 +143,7 @@ func (l *ledger) readJob(ctx context.Context) (task, error) {
 
 // beginAttempt returns the attempt to make now, or the zero value. schedule is empty if the job is not active.
 func (l *ledger) beginAttempt(ctx context.Context, schedule string) (_ attempt, err error) {
-	switch f := l.fence; {
+	switch f := l.permit; {
 	case l.position.Run == 0 && schedule == "":
 		l.position = position{}
 	case l.position.Run == 0:
@@ -158,9 +158,9 @@ func (l *ledger) beginAttempt(ctx context.Context, schedule string) (_ attempt, 
 		err = l.endRun(ctx, "failed", fmt.Sprintf("the command was interrupted %d times", maxAttempts))
 	}
 	if l.position.Run != 0 {
-		l.fence.Attempt = attempt{l.position.Run, l.fence.Attempt.Number + 1}
+		l.permit.Attempt = attempt{l.position.Run, l.permit.Attempt.Number + 1}
 	}
-	return l.fence.Attempt, err
+	return l.permit.Attempt, err
 }
 
 // beginRun applies changes of the schedule and the time zone, and creates a run if one is due.
@@ -209,13 +209,13 @@ func (l *ledger) createRun(ctx context.Context) error {
 // endAttempt records the outcome of an attempt, unless another one has replaced it or should follow.
 func (l *ledger) endAttempt(ctx context.Context, a attempt, message string, failure error) error {
 	switch {
-	case l.fence.Attempt != a:
+	case l.permit.Attempt != a:
 		return nil
 	case failure == nil:
 		return l.endRun(ctx, "succeeded", message)
-	case l.fence.Complete: // Only the response to the commit was lost.
+	case l.permit.Complete: // Only the response to the commit was lost.
 		return l.endRun(ctx, "succeeded", "COMMIT")
-	case isTemporary(failure) && !l.fence.Committed && a.Number < maxAttempts:
+	case isTemporary(failure) && !l.permit.Committed && a.Number < maxAttempts:
 		return nil
 	}
 	return l.endRun(ctx, "failed", describe(failure))
@@ -247,7 +247,7 @@ func (l *ledger) endRun(ctx context.Context, status, message string) error {
 	message = strings.ToValidUTF8(strings.ReplaceAll(message[:min(len(message), maxMessageBytes)], "\x00", ""), "")
 	err := l.record(ctx, fmt.Sprintf("status = '%s', return_message = %s, end_time = clock_timestamp()", status,
 		bind.QuoteString(message)))
-	l.position.Run, l.fence = 0, fence{}
+	l.position.Run, l.permit = 0, permit{}
 	return err
 }
 

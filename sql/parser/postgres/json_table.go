@@ -73,7 +73,7 @@ func (t *jsonTable) passing() (out []parser.Expression) {
 	return out
 }
 
-func (t *jsonTable) claim(name string, at int32) {
+func (t *jsonTable) declareName(name string, at int32) {
 	if t.names[name] {
 		t.c.fail(pgerror.Newf(pgerror.DuplicateAlias, "duplicate JSON_TABLE column or path name: %s", name).
 			WithPosition(parser.Character(t.c.text, position(at))))
@@ -84,7 +84,7 @@ func (t *jsonTable) claim(name string, at int32) {
 // level returns the query for the items that a path finds in a document. As in PostgreSQL, the columns of nested paths
 // follow all others.
 func (t *jsonTable) level(document parser.Expression, path *pg.JsonTablePathSpec, columns []*pg.Node) *parser.Select {
-	t.claim(path.Name, path.NameLocation)
+	t.declareName(path.Name, path.NameLocation)
 	t.levels++
 	name := "json_level_" + strconv.Itoa(t.levels)
 	items := &pg.JsonFuncExpr{
@@ -108,7 +108,7 @@ func (t *jsonTable) level(document parser.Expression, path *pg.JsonTablePathSpec
 		if column := n.GetJsonTableColumn(); column.Coltype == pg.JsonTableColumnType_JTC_NESTED {
 			children = append(children, column)
 		} else {
-			t.claim(column.Name, column.Location)
+			t.declareName(column.Name, column.Location)
 			out.Targets = append(out.Targets, targetNamed(column.Name, t.column(name, column)))
 			if column.OnEmpty.GetBtype() == pg.JsonBehaviorType_JSON_BEHAVIOR_ERROR ||
 				column.OnError.GetBtype() == pg.JsonBehaviorType_JSON_BEHAVIOR_ERROR {

@@ -7,7 +7,7 @@
 // A transaction of the worker also stores how far it has come, so each change is applied exactly once. After any
 // failure, the worker starts again from the stored state. Each such transaction checks that the control record still
 // names the worker (store.go). A statement that changes the subscription clears that name, and so does a worker that
-// takes over, which fences the previous one.
+// takes over, which supersedes the previous one.
 //
 // The definition is a catalog.Subscription, which package schemachange maintains. docs/design/subscriptions.md explains
 // the design.
@@ -15,7 +15,7 @@
 //	service.go     the Service, and the changes that statements make
 //	store.go       the stored state
 //	publisher.go   connections and requests to the publisher
-//	worker.go      the job: claims, restarts, backoff and status
+//	worker.go      the job: takeovers, restarts, backoff and status
 //	copy.go        the initial copy
 //	receiver.go    the replication connection
 //	timeline.go    the checks against copies of either side

@@ -111,8 +111,8 @@ func (w *worker) link(ctx context.Context, p *publisher) (c Control, _ error) {
 	return c, cmp.Or(err, refusal)
 }
 
-// changeOwnControl changes the control record, unless the worker has been fenced. Its lock waits for an earlier commit
-// whose outcome is unknown.
+// changeOwnControl changes the control record, unless the worker has been superseded. Its lock waits for an earlier
+// commit whose outcome is unknown.
 func (w *worker) changeOwnControl(ctx context.Context, change func(*Control)) error {
 	return w.config.DB.Run(ctx, txn.Options{Name: jobKind}, func(ctx context.Context, t *txn.Txn) error {
 		c, err := w.readControl(ctx, t, kvpb.LockUpdate)

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// reportInterval is how often a worker stores its status and looks whether it has been fenced.
+	// reportInterval is how often a worker stores its status and looks whether it has been superseded.
 	reportInterval = 500 * time.Millisecond
 	// The pause after a failure doubles from minPause to maxPause, until the worker makes progress.
 	minPause = 250 * time.Millisecond
@@ -31,13 +31,13 @@ const (
 )
 
 var (
-	// errFenced means that a statement has changed the subscription, or that another worker has taken over.
-	errFenced = errors.New("the subscription has changed")
+	// errSuperseded means that a statement has changed the subscription, or that another worker has taken over.
+	errSuperseded = errors.New("the subscription has changed")
 	// errEnded means that the subscription has been dropped or disabled.
 	errEnded = errors.New("the subscription no longer has this job")
 )
 
-// worker runs one revision of a subscription. It keeps trying until it is fenced.
+// worker runs one revision of a subscription. It keeps trying until it is superseded.
 type worker struct {
 	*Service
 	name       string // as in Control.Worker
@@ -59,15 +59,15 @@ func (s *Service) runJob(ctx context.Context, job *jobs.Job) error {
 	}
 	s.config.Announce(ctx)
 	for ctx.Err() == nil {
-		// This fails if another node has taken over the job, whose worker must not be fenced in turn.
+		// This fails if another node has taken over the job, whose worker must not be superseded in turn.
 		if err := job.Save(ctx, nil); err != nil {
 			return err
 		}
-		w, err := s.claim(ctx, id, job.ID)
+		w, err := s.takeOver(ctx, id, job.ID)
 		switch {
 		case errors.Is(err, errEnded):
 			return nil
-		case errors.Is(err, errFenced):
+		case errors.Is(err, errSuperseded):
 			err = jobs.Sleep(ctx, minPause)
 		case err == nil:
 			w.run(ctx)
@@ -79,7 +79,7 @@ func (s *Service) runJob(ctx context.Context, job *jobs.Job) error {
 	return ctx.Err()
 }
 
-// find returns a subscription and the name of its database, or errFenced if x does not see it.
+// find returns a subscription and the name of its database, or errSuperseded if x does not see it.
 func find(ctx context.Context, x *catalog.Transaction, id catalog.ID) (*catalog.Subscription, string, error) {
 	databases, err := x.Databases(ctx)
 	if err != nil {
@@ -92,11 +92,11 @@ func find(ctx context.Context, x *catalog.Transaction, id catalog.ID) (*catalog.
 			}
 		}
 	}
-	return nil, "", errFenced
+	return nil, "", errSuperseded
 }
 
-// claim returns a new worker and fences all others. It returns errFenced if it is too early for that.
-func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker, error) {
+// takeOver returns a new worker and supersedes all others. It returns errSuperseded if it is too early for that.
+func (s *Service) takeOver(ctx context.Context, id catalog.ID, job int64) (*worker, error) {
 	w := &worker{Service: s, name: rand.Text(), pause: minPause, memory: jobs.Memory(ctx)}
 	names := catalog.ClusterWide()
 	err := s.config.Catalog.Run(ctx, jobKind, names, func(ctx context.Context, x *catalog.Transaction) error {
@@ -108,7 +108,7 @@ func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker,
 				return err
 			}
 			if w.definition.Revision != c.Revision || s.now().Before(c.SuspendedUntil) {
-				return errFenced
+				return errSuperseded
 			}
 			c.Worker = w.name
 			w.status, err = get[Status](ctx, x.Txn(), key(statusKind, id), kvpb.LockNone)
@@ -127,7 +127,7 @@ func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker,
 	return w, nil
 }
 
-// run replicates until the worker is fenced or the context ends.
+// run replicates until the worker is superseded or the context ends.
 func (w *worker) run(ctx context.Context) {
 	var reporting sync.WaitGroup
 	defer reporting.Wait()
@@ -135,7 +135,7 @@ func (w *worker) run(ctx context.Context) {
 	defer cancel()
 	reporting.Go(func() {
 		// Other errors mean that the cluster is unavailable, which the worker finds out for itself.
-		for !errors.Is(w.report(ctx), errFenced) && jobs.Sleep(ctx, reportInterval) == nil {
+		for !errors.Is(w.report(ctx), errSuperseded) && jobs.Sleep(ctx, reportInterval) == nil {
 		}
 		cancel()
 	})
@@ -145,8 +145,8 @@ func (w *worker) run(ctx context.Context) {
 			copying, err = w.replicate(ctx)
 			return err
 		})
-		// A session reports errFenced like any other error, so look at the control record.
-		if ctx.Err() != nil || errors.Is(w.report(ctx), errFenced) {
+		// A session reports errSuperseded like any other error, so look at the control record.
+		if ctx.Err() != nil || errors.Is(w.report(ctx), errSuperseded) {
 			return
 		}
 		pause := w.recordFailure(err, copying)
@@ -191,11 +191,11 @@ func (w *worker) connect(ctx context.Context) (Session, error) {
 	return w.config.Connect(ctx, database, d)
 }
 
-// readControl returns the control record, or errFenced if it no longer names the worker.
+// readControl returns the control record, or errSuperseded if it no longer names the worker.
 func (w *worker) readControl(ctx context.Context, t *txn.Txn, lock kvpb.LockStrength) (Control, error) {
 	c, err := get[Control](ctx, t, key(controlKind, w.definition.OID), lock)
 	if err == nil && c.Worker != w.name {
-		err = errFenced
+		err = errSuperseded
 	}
 	return c, err
 }
@@ -219,7 +219,7 @@ func (w *worker) report(ctx context.Context) error {
 	return w.config.DB.Run(ctx, txn.Options{Name: jobKind}, w.storeStatus)
 }
 
-// storeStatus stores the worker's status in t. It returns errFenced if the worker has been fenced.
+// storeStatus stores the worker's status in t. It returns errSuperseded if the worker has been superseded.
 func (w *worker) storeStatus(ctx context.Context, t *txn.Txn) error {
 	c, err := w.readControl(ctx, t, kvpb.LockNone)
 	if err != nil {
@@ -265,8 +265,8 @@ func isTemporary(err error) bool {
 	return !ok || e.Code == pgerror.ConnectionFailure || e.Code[:2] == "40" || e.Code[:2] == "57" || e.Code[:2] == "58"
 }
 
-// disable implements disable_on_error. The error is stored by the transaction that fences the worker, so that no report
-// from before the failure can replace it.
+// disable implements disable_on_error. The error is stored by the transaction that supersedes the worker, so that no
+// report from before the failure can replace it.
 func (w *worker) disable(ctx context.Context) error {
 	session, err := w.connect(ctx)
 	if err != nil {

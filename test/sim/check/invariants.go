@@ -119,16 +119,16 @@ func Monotonic(steps []Step, final []int64) *Anomaly {
 	return nil
 }
 
-// Trail is a reader's view of keys that one client wrote in order, each in its own transaction. The reader read them in
-// the reverse order.
-type Trail struct {
+// ReverseRead is a reader's view of keys that one client wrote in order, each in its own transaction. The reader read
+// them in the reverse order.
+type ReverseRead struct {
 	// Seen reports whether each key existed, from the last written to the first.
 	Seen []bool
 }
 
 // Sequential checks that a reader that saw a write also saw all earlier writes of the same client.
-func Sequential(trails []Trail) *Anomaly {
-	for i, t := range trails {
+func Sequential(reverseReads []ReverseRead) *Anomaly {
+	for i, t := range reverseReads {
 		at := slices.Index(t.Seen, true)
 		if at < 0 {
 			continue

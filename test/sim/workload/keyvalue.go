@@ -370,7 +370,7 @@ func (w *Set) Operations() int { return w.insertions.len() + w.reads.len() + w.c
 type Order struct {
 	trailSeq, forkSeq atomic.Int64
 	steps             history[check.Step]
-	trails            history[check.Trail]
+	reverseReads      history[check.ReverseRead]
 	observations      map[int64]*history[check.Observation] // by group
 	final             []int64
 }
@@ -465,7 +465,7 @@ func (w *Order) sequential(ctx context.Context, c *client) {
 		return
 	}
 	n := latest - c.random.Int64N(min(latest, 3))
-	var trail check.Trail
+	var reverseRead check.ReverseRead
 	for i := trailLength - 1; i >= 0; i-- {
 		var there bool
 		outcome, _ := c.transact(ctx, txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
@@ -476,9 +476,9 @@ func (w *Order) sequential(ctx context.Context, c *client) {
 		if outcome != check.Committed {
 			return
 		}
-		trail.Seen = append(trail.Seen, there)
+		reverseRead.Seen = append(reverseRead.Seen, there)
 	}
-	w.trails.add(c.env, trail)
+	w.reverseReads.add(c.env, reverseRead)
 }
 
 func (w *Order) longFork(ctx context.Context, c *client) {
@@ -531,7 +531,7 @@ func (w *Order) Check() *check.Anomaly {
 	if a := check.Monotonic(w.steps.all, w.final); a != nil {
 		return a
 	}
-	if a := check.Sequential(w.trails.all); a != nil {
+	if a := check.Sequential(w.reverseReads.all); a != nil {
 		return a
 	}
 	for _, p := range w.observations {
@@ -544,7 +544,7 @@ func (w *Order) Check() *check.Anomaly {
 
 // Operations implements Workload.
 func (w *Order) Operations() int {
-	n := w.steps.len() + w.trails.len()
+	n := w.steps.len() + w.reverseReads.len()
 	for _, p := range w.observations {
 		n += p.len()
 	}

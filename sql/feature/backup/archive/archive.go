@@ -81,9 +81,9 @@ func (a Archive) CheckNotTaken(ctx context.Context, m *Manifest) error {
 	return err
 }
 
-// Claim must precede the Commit of a backup. Of several calls with the same ID and different marks, at most one
+// ReserveID must precede the Commit of a backup. Of several calls with the same ID and different marks, at most one
 // succeeds, because each announces itself before it looks for the others. Those return ErrTaken.
-func (a Archive) Claim(ctx context.Context, m *Manifest) error {
+func (a Archive) ReserveID(ctx context.Context, m *Manifest) error {
 	const prefix = "claim-"
 	own := prefix + m.History.Last().String()
 	if err := a.Store.Put(ctx, directoryOf(m.ID)+"/"+own, []byte("\n")); err != nil {
@@ -98,7 +98,7 @@ func (a Archive) Claim(ctx context.Context, m *Manifest) error {
 			return ErrTaken
 		}
 	}
-	return a.CheckNotTaken(ctx, m) // Tidy removes the claim of a complete backup.
+	return a.CheckNotTaken(ctx, m) // Tidy removes the reservation of a complete backup.
 }
 
 // HasFiles reports whether the files of a backup or a segment seem to be present, judging by their total size.

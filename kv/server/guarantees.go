@@ -13,51 +13,51 @@ import (
 
 // The locks in a lock table die with their leaseholder. A transaction must nevertheless commit only if it has held each
 // of its locks without interruption. Checking that at the commit would not be enough, because the leaseholder can die
-// right after the check. So each lock comes with a kvpb.Grant:
+// right after the check. So each lock comes with a kvpb.Guarantee:
 //
-//   - The grant ends within the lease. A leaseholder that lacks the lock begins to serve above the grant's end.
-//   - The transaction must commit below the end of all its grants (txn/grants.go). A later holder of the lock reads
-//     above that time, so it either sees the commit or pushes the transaction beyond its deadline.
-//   - RenewLocks extends a grant if the range has lost no lock since. The lease records when it last may have
+//   - The guarantee ends within the lease. A leaseholder that lacks the lock begins to serve above the guarantee's end.
+//   - The transaction must commit below the end of all its guarantees (txn/guarantees.go). A later holder of the lock
+//     reads above that time, so it either sees the commit or pushes the transaction beyond its deadline.
+//   - RenewLocks extends a guarantee if the range has lost no lock since. The lease records when it last may have
 //     (raftstore.Lease.MemorySince). Transfers, splits and merges lose none.
 
-// grant adds the Grant to the response of a batch that has taken or renewed locks. Each colocated index gets its own,
-// because requests will name its span.
-func (x *execution) grant(response *kvpb.BatchResponse) {
+// guarantee adds the Guarantee to the response of a batch that has taken or renewed locks. Each colocated index gets
+// its own, because requests will name its span.
+func (x *execution) guarantee(response *kvpb.BatchResponse) {
 	locked, renews := x.effects.locked, x.batch.Requests[0].Kind == kvpb.RenewLocks
 	if !renews && (len(locked) == 0 || x.batch.Mode.IsProbe()) {
 		return
 	}
 	s, d := x.server, x.replica.raft.Descriptor()
-	g := kvpb.Grant{
+	g := kvpb.Guarantee{
 		Range: d.Range, Generation: d.Generation, Since: x.memorySince(), At: x.began.Max(x.lease.Start),
 		Crowded: s.isCrowded(),
 	}
 	// The only replica of a range serves again right after a restart, which other nodes' transactions survive.
 	g.Until = x.began
 	if len(d.Replicas) > 1 || x.txn.Gateway == s.Node {
-		g.Until = g.Until.Max(s.grantEnd(x.replica.raft, response.Now, x.lease.Sequence))
+		g.Until = g.Until.Max(s.guaranteeEnd(x.replica.raft, response.Now, x.lease.Sequence))
 	}
 	if renews {
-		response.Grants = append(response.Grants, g)
+		response.Guarantees = append(response.Guarantees, g)
 		return
 	}
-	first := len(response.Grants)
+	first := len(response.Guarantees)
 	for _, l := range locked {
-		at := len(response.Grants) - 1
-		for at >= first && !keys.MayShareSpan(response.Grants[at].Span.Key, l.key) {
+		at := len(response.Guarantees) - 1
+		for at >= first && !keys.MayShareSpan(response.Guarantees[at].Span.Key, l.key) {
 			at--
 		}
 		if at < first {
-			at, g.Span.Key = len(response.Grants), l.key
-			response.Grants = append(response.Grants, g)
+			at, g.Span.Key = len(response.Guarantees), l.key
+			response.Guarantees = append(response.Guarantees, g)
 		}
-		own := &response.Grants[at]
+		own := &response.Guarantees[at]
 		own.Span = kvpb.Span{Key: keys.Earlier(own.Span.Key, l.key), EndKey: keys.Later(own.Span.EndKey, l.key)}
 		own.Locks++
 	}
-	for i := first; i < len(response.Grants); i++ {
-		if own := &response.Grants[i]; own.Locks == 1 {
+	for i := first; i < len(response.Guarantees); i++ {
+		if own := &response.Guarantees[i]; own.Locks == 1 {
 			own.Span.EndKey = nil
 		} else {
 			own.Span.EndKey = keys.Next(own.Span.EndKey)
@@ -65,10 +65,10 @@ func (x *execution) grant(response *kvpb.BatchResponse) {
 	}
 }
 
-// grantEnd returns the end of a grant that is made at now under the lease with the given sequence, or zero if that
-// lease is no longer usable.
-func (s *Server) grantEnd(raft *raftstore.Replica, now hlc.Timestamp, sequence int64) hlc.Timestamp {
-	end := now.Add(kvpb.GrantDuration).Min(raft.LeaseEnd(now, sequence))
+// guaranteeEnd returns the end of a guarantee that is made at now under the lease with the given sequence, or zero if
+// that lease is no longer usable.
+func (s *Server) guaranteeEnd(raft *raftstore.Replica, now hlc.Timestamp, sequence int64) hlc.Timestamp {
+	end := now.Add(kvpb.GuaranteeDuration).Min(raft.LeaseEnd(now, sequence))
 	if s.ctx.Err() != nil {
 		return hlc.Timestamp{}
 	}
@@ -91,12 +91,12 @@ func (x *execution) renewLocks(r *kvpb.Request) error {
 // isCrowded reports whether the lock tables exceed their memory.
 func (s *Server) isCrowded() bool { return s.lockBytes.Load() > s.LockBytes }
 
-// outlastGrants waits for the end of the grants for locks that the stopping store could not hand over. Other stores
-// may take its leases as soon as it has stopped.
-func (s *Server) outlastGrants() {
+// outlastGuarantees waits for the end of the guarantees for locks that the stopping store could not hand over. Other
+// stores may take its leases as soon as it has stopped.
+func (s *Server) outlastGuarantees() {
 	if slices.ContainsFunc(s.activeReplicas(), func(r *replica) bool {
 		return !r.locks.Empty() && len(r.raft.Descriptor().Replicas) > 1
 	}) {
-		time.Sleep(kvpb.GrantDuration)
+		time.Sleep(kvpb.GuaranteeDuration)
 	}
 }

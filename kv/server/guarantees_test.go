@@ -42,7 +42,7 @@ func TestCommitNeedsUninterruptedLocks(t *testing.T) {
 						must[[]kvpb.Response](t)(x.Send(ctx,
 							&txn.Batch{Requests: []kvpb.Request{lockingGet(k, kvpb.LockUpdate)}}))
 					}
-					time.Sleep(2 * kvpb.GrantDuration)
+					time.Sleep(2 * kvpb.GuaranteeDuration)
 					c.split(ctx, "\x04l")
 					c.transferLease(ctx, key, 2)
 					must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{

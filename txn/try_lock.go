@@ -8,13 +8,13 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// ErrNotClaimed reports that a batch with Claim has met a key that is locked or has changed since the snapshot. The
+// ErrKeyInUse reports that a batch with TryLock has met a key that is locked or has changed since the snapshot. The
 // transaction can continue.
-var ErrNotClaimed = errors.New("the key is in use by another transaction")
+var ErrKeyInUse = errors.New("the key is in use by another transaction")
 
-// exchangeClaim sends a batch with Claim. It never moves the snapshot. The batch has no uncertainty interval, because
-// the caller accepts that any key is passed over.
-func (t *Txn) exchangeClaim(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, hlc.Timestamp, error) {
+// exchangeTryLock sends a batch with TryLock. It never moves the snapshot. The batch has no uncertainty interval,
+// because the caller accepts that any key is passed over.
+func (t *Txn) exchangeTryLock(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	t.mu.Lock()
 	c := *t.txn
 	t.sent = true
@@ -32,7 +32,7 @@ func (t *Txn) exchangeClaim(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Ba
 	switch {
 	case errors.As(err, new(*kvpb.WriteTooOldError)), errors.As(err, new(*kvpb.LockNotAvailableError)):
 		if b.Wait == kvpb.WaitError {
-			err = ErrNotClaimed
+			err = ErrKeyInUse
 		}
 	case err == nil && response.Txn != nil:
 		t.adoptLocked(response.Txn)

@@ -13,30 +13,30 @@ import (
 )
 
 // A transaction commits only if it has held each of its locks without interruption. A leaseholder guarantees the locks
-// in its memory until the end of a kvpb.Grant, and the earliest such end is a deadline for the commit. A transaction
-// that takes longer renews its grants first, which fails if one of the leaseholders has died. kv/server/grants.go
-// explains why that is safe.
+// in its memory until the end of a kvpb.Guarantee, and the earliest such end is a deadline for the commit. A
+// transaction that takes longer renews its guarantees first, which fails if one of the leaseholders has died.
+// kv/server/guarantees.go explains why that is safe.
 
-// grants holds one grant for each range on which a transaction has taken locks. A range has several if it has changed
-// its bounds or lost locks in between, and one for each colocated index.
-type grants struct {
-	list   []grant
+// guarantees holds one guarantee for each range on which a transaction has taken locks. A range has several if it has
+// changed its bounds or lost locks in between, and one for each colocated index.
+type guarantees struct {
+	list   []guarantee
 	relied hlc.Timestamp // the deadline of the last EndTxn
 }
 
-type grant struct {
-	kvpb.Grant
+type guarantee struct {
+	kvpb.Guarantee
 	mark int32 // the lowest kvpb.Header.LockMark of its locks
 }
 
-// add records the grants of a response, and reports whether one of the stores has too many locks.
-func (g *grants) add(granted []kvpb.Grant, mark int32) (crowded bool) {
-	for i := range granted {
-		next := &granted[i]
+// add records the guarantees of a response, and reports whether one of the stores has too many locks.
+func (g *guarantees) add(received []kvpb.Guarantee, mark int32) (crowded bool) {
+	for i := range received {
+		next := &received[i]
 		crowded = crowded || next.Crowded
 		known := g.continuedBy(next)
 		if known == nil {
-			g.list = append(g.list, grant{*next, mark})
+			g.list = append(g.list, guarantee{*next, mark})
 			continue
 		}
 		known.Span, known.Until = covering(known.Span, next.Span), known.Until.Max(next.Until)
@@ -45,8 +45,8 @@ func (g *grants) add(granted []kvpb.Grant, mark int32) (crowded bool) {
 	return crowded
 }
 
-// continuedBy returns the grant for which next also vouches, or nil.
-func (g *grants) continuedBy(next *kvpb.Grant) *grant {
+// continuedBy returns the guarantee for which next also vouches, or nil.
+func (g *guarantees) continuedBy(next *kvpb.Guarantee) *guarantee {
 	for i := len(g.list) - 1; i >= 0; i-- {
 		if k := &g.list[i]; k.Range == next.Range && k.Generation == next.Generation && next.Since.LessEq(k.At) &&
 			k.Since.LessEq(next.At) && keys.MayShareSpan(k.Span.Key, next.Span.Key) {
@@ -70,13 +70,13 @@ func covering(a, b kvpb.Span) kvpb.Span {
 	return a
 }
 
-// release drops the grants whose locks were all taken with at least the given mark.
-func (g *grants) release(mark int32) {
-	g.list = slices.DeleteFunc(g.list, func(k grant) bool { return k.mark >= mark })
+// release drops the guarantees whose locks were all taken with at least the given mark.
+func (g *guarantees) release(mark int32) {
+	g.list = slices.DeleteFunc(g.list, func(k guarantee) bool { return k.mark >= mark })
 }
 
 // inMemory returns the number of locks that were taken since the last call of persistLocks.
-func (g *grants) inMemory() (locks int64) {
+func (g *guarantees) inMemory() (locks int64) {
 	for i := range g.list {
 		locks += g.list[i].Locks
 	}
@@ -84,9 +84,9 @@ func (g *grants) inMemory() (locks int64) {
 }
 
 // until returns the time until which all locks are guaranteed.
-func (g *grants) until() hlc.Timestamp {
+func (g *guarantees) until() hlc.Timestamp {
 	until := hlc.MaxTimestamp
-	for i := 0; i < len(g.list) && !faultinject.Broken(faultinject.CommitsWithinGrants); i++ {
+	for i := 0; i < len(g.list) && !faultinject.Broken(faultinject.CommitsWithinGuarantees); i++ {
 		until = until.Min(g.list[i].Until)
 	}
 	return until
@@ -96,20 +96,20 @@ func (g *grants) until() hlc.Timestamp {
 // clock, and are guaranteed until at. If one was lost, the error is a *kvpb.TransactionAbortedError.
 func (t *Txn) confirmLocks(ctx context.Context, at hlc.Timestamp) error {
 	t.mu.Lock()
-	session, locks := t.session, len(t.grants.list) > 0
+	session, locks := t.session, len(t.guarantees.list) > 0
 	t.mu.Unlock()
 	if err := session.confirm(ctx, at); err != nil || !locks {
 		return err
 	}
 	clock := t.db.config.Clock
 	t.mu.Lock()
-	if at.Max(clock.Now().Add(clock.MaxOffset())).LessEq(t.grants.until()) {
+	if at.Max(clock.Now().Add(clock.MaxOffset())).LessEq(t.guarantees.until()) {
 		t.mu.Unlock()
 		return nil
 	}
-	// Only the end of the transaction removes grants now, so the indexes stay valid.
+	// Only the end of the transaction removes guarantees now, so the indexes stay valid.
 	var requests []kvpb.Request
-	for _, g := range t.grants.list {
+	for _, g := range t.guarantees.list {
 		requests = append(requests,
 			kvpb.Request{Kind: kvpb.RenewLocks, Key: g.Span.Key, EndKey: endOf(&g.Span), RefreshFrom: g.At})
 	}
@@ -121,11 +121,12 @@ func (t *Txn) confirmLocks(ctx context.Context, at hlc.Timestamp) error {
 	if err != nil {
 		return withIndex(err, -1)
 	}
-	until := slices.MinFunc(response.Grants, func(a, b kvpb.Grant) int { return a.Until.Compare(b.Until) }).Until
+	byEnd := func(a, b kvpb.Guarantee) int { return a.Until.Compare(b.Until) }
+	until := slices.MinFunc(response.Guarantees, byEnd).Until
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i := range requests {
-		t.grants.list[i].Until = t.grants.list[i].Until.Max(until)
+		t.guarantees.list[i].Until = t.guarantees.list[i].Until.Max(until)
 	}
 	return nil
 }
@@ -135,10 +136,10 @@ func (t *Txn) confirmLocks(ctx context.Context, at hlc.Timestamp) error {
 func (t *Txn) excludesOthersLocked() bool {
 	for _, strength := range t.names {
 		if strength > kvpb.LockKeyShare {
-			return len(t.grants.list) > 0
+			return len(t.guarantees.list) > 0
 		}
 	}
-	return len(t.grants.list) > 0 && t.lockedKeys > 0
+	return len(t.guarantees.list) > 0 && t.lockedKeys > 0
 }
 
 // confirmPending makes sure that no other transaction has aborted this one and taken its locks. An EndTxn finds that
@@ -155,13 +156,13 @@ func (t *Txn) confirmPending(ctx context.Context) error {
 }
 
 // commitDeadlineLocked returns the latest timestamp at which an EndTxn that is sent now may commit. It is never further
-// ahead than a new grant would be, because LockNames can add one while the request is in flight.
+// ahead than a new guarantee would be, because LockNames can add one while the request is in flight.
 func (t *Txn) commitDeadlineLocked() hlc.Timestamp {
-	deadline := t.grants.until().Min(t.session.until()).Min(cmp.Or(t.deadline, hlc.MaxTimestamp))
+	deadline := t.guarantees.until().Min(t.session.until()).Min(cmp.Or(t.deadline, hlc.MaxTimestamp))
 	if t.keeper != nil {
-		deadline = deadline.Min(t.txn.WriteTimestamp.Max(t.db.config.Clock.Now()).Add(kvpb.GrantDuration))
+		deadline = deadline.Min(t.txn.WriteTimestamp.Max(t.db.config.Clock.Now()).Add(kvpb.GuaranteeDuration))
 	}
-	t.grants.relied = deadline
+	t.guarantees.relied = deadline
 	return deadline
 }
 
@@ -169,8 +170,8 @@ func (t *Txn) commitDeadlineLocked() hlc.Timestamp {
 func (t *Txn) persistLocks(ctx context.Context) error {
 	var requests []kvpb.Request
 	t.mu.Lock()
-	for i := range t.grants.list {
-		if g := &t.grants.list[i]; g.Locks > 0 {
+	for i := range t.guarantees.list {
+		if g := &t.guarantees.list[i]; g.Locks > 0 {
 			requests = append(requests, kvpb.Request{Kind: kvpb.PersistLocks, Key: g.Span.Key, EndKey: endOf(&g.Span)})
 			g.Locks = 0
 		}
@@ -184,8 +185,8 @@ func (t *Txn) persistLocks(ctx context.Context) error {
 	if err != nil {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		for i := range t.grants.list { // Any of them may still have locks in memory.
-			t.grants.list[i].Locks++
+		for i := range t.guarantees.list { // Any of them may still have locks in memory.
+			t.guarantees.list[i].Locks++
 		}
 	}
 	return withIndex(unambiguous(err), -1)
