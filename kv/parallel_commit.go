@@ -95,8 +95,8 @@ func (r *Router) sendWithEnd(
 // stagedError marks the error of a parallel commit whose record may have been staged.
 func (r *Router) stagedError(b *kvpb.BatchRequest, err, endErr error, ended *kvpb.BatchResponse) error {
 	refusal, refused := errors.AsType[*kvpb.Error](endErr)
-	if refused && !errors.As(refusal.Detail, new(*kvpb.AmbiguousResultError)) &&
-		(refusal.Txn == nil || refusal.Txn.Status != kvpb.Staging) {
+	isCertain := refused && !errors.As(refusal.Detail, new(*kvpb.AmbiguousResultError))
+	if isCertain && (refusal.Txn == nil || refusal.Txn.Status != kvpb.Staging) {
 		return err // The EndTxn was not applied.
 	}
 	e, ok := errors.AsType[*kvpb.Error](err)

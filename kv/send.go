@@ -70,7 +70,11 @@ func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff
 
 func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	for i := range requests {
-		if q := &requests[i]; (bounded(q) && !d.ContainsRequest(q)) || (!bounded(q) && !d.Contains(q.Key)) {
+		if q := &requests[i]; bounded(q) {
+			if !d.ContainsRequest(q) {
+				return false
+			}
+		} else if !d.Contains(q.Key) {
 			return false
 		}
 	}
@@ -91,7 +95,8 @@ func isRoutable(q *kvpb.Request) bool {
 func assertRoutable(requests []kvpb.Request) {
 	for i := range requests {
 		q := &requests[i]
-		if bounded(q) && (keys.GroupOf(q.Key) != nil || keys.GroupOf(q.EndKey) != nil) && !isRoutable(q) {
+		touchesGroup := keys.GroupOf(q.Key) != nil || keys.GroupOf(q.EndKey) != nil
+		if bounded(q) && touchesGroup && !isRoutable(q) {
 			invariants.Violated("a request of kind %d from %x to %x leaves a colocated index", q.Kind, q.Key, q.EndKey)
 		}
 	}
@@ -243,8 +248,8 @@ func (r *Router) areLookups(b *kvpb.BatchRequest) bool {
 	var known *cachedRange
 	for i := range b.Requests {
 		q := &b.Requests[i]
-		if (q.Kind != kvpb.Get && q.Kind != kvpb.Scan && !hasOwnLimit(q)) ||
-			q.Lock != kvpb.LockNone || q.Fragment != nil {
+		isLookup := q.Kind == kvpb.Get || q.Kind == kvpb.Scan || hasOwnLimit(q)
+		if !isLookup || q.Lock != kvpb.LockNone || q.Fragment != nil {
 			return false
 		}
 		if known == nil || !known.descriptor.Contains(q.Key) {
@@ -411,8 +416,8 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			continue
 		}
 		for {
-			exhausted := (b.MaxKeys > 0 && maxKeys <= 0) || (b.TargetBytes > 0 && targetBytes <= 0)
-			if exhausted && bounded(&q) {
+			hasAllKeys, hasAllBytes := b.MaxKeys > 0 && maxKeys <= 0, b.TargetBytes > 0 && targetBytes <= 0
+			if (hasAllKeys || hasAllBytes) && bounded(&q) {
 				rest := kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 				total.Responses[i].Resume = &rest
 				break

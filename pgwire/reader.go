@@ -148,7 +148,8 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 		return 0, nil, protocolViolation("invalid message length")
 	}
 	var noMemory *pgerror.Error
-	allowed := length <= MaxBodyLen || (r.memory != nil && (kind == 'B' || kind == 'd')) // Bind or CopyData
+	carriesValues := kind == 'B' || kind == 'd' // Bind or CopyData
+	allowed := length <= MaxBodyLen || (r.memory != nil && carriesValues)
 	if allowed {
 		noMemory = r.reserve(length)
 	}

@@ -42,7 +42,8 @@ func signOnStep[T any](
 	if err != nil {
 		return none, err
 	}
-	if rule == nil || !rule.Provider.OffersSignOn() || (!client.Encrypted && !rule.Cleartext) {
+	isOffered := rule != nil && rule.Provider.OffersSignOn()
+	if !isOffered || (!client.Encrypted && !rule.Cleartext) {
 		return none, pgerror.Newf(pgerror.InvalidAuthorization,
 			"the authentication rules offer no single sign-on for user \"%s\" on this connection", user)
 	}
@@ -64,7 +65,8 @@ func signOnStep[T any](
 func (s *Server) RefusesCleartext(ctx context.Context, origin Origin, user, database string) (bool, error) {
 	origin.TLS = nil
 	rule, _, err := s.ruleFor(ctx, origin, user, database)
-	return rule == nil || rule.Method == hba.Reject || (rule.IsExternal() && !rule.Cleartext), err
+	isRejected := rule == nil || rule.Method == hba.Reject
+	return isRejected || (rule.IsExternal() && !rule.Cleartext), err
 }
 
 // ruleFor returns the rule that would apply to a client of Relay, or nil.

@@ -66,7 +66,8 @@ func (h *hardState) toWrite(m *raftpb.Message, alone bool) *raftpb.HardState {
 		h.last, h.dirty = &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}, true
 	}
 	promises := h.dirty && (h.last.GetTerm() != h.term || h.last.GetVote() != h.vote)
-	if !h.dirty || (!promises && (alone || len(m.GetEntries()) == 0)) {
+	joinsEntries := h.dirty && !alone && len(m.GetEntries()) > 0
+	if !promises && !joinsEntries {
 		return nil
 	}
 	return h.take()

@@ -286,8 +286,9 @@ func (r *Replica) successor() (kvpb.StoreID, error) {
 		if !ok || !m.Type.VotesNew() || m.Replica == r.replicaID || !heard || r.store.Silent(m.Store) {
 			continue
 		}
-		if best.Store == 0 || (m.Type == kvpb.Incoming && best.Type != kvpb.Incoming) ||
-			(m.Type == best.Type && p.Match > bestMatch) {
+		isFirstIncoming := m.Type == kvpb.Incoming && best.Type != kvpb.Incoming
+		isAhead := m.Type == best.Type && p.Match > bestMatch
+		if best.Store == 0 || isFirstIncoming || isAhead {
 			best, bestMatch = m, p.Match
 		}
 	}
@@ -420,8 +421,9 @@ func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor,
 	}
 	// The lease may have been transferred since the change began. The command applies only under the lease seen here.
 	l := r.Lease(r.store.Clock.Now())
-	if m, stays := replicaByID(next, l.Holder.Replica); l.State == LeaseUsable && !r.holds(&l.Lease) &&
-		(!stays || !m.Type.VotesNew()) {
+	holder, stays := replicaByID(next, l.Holder.Replica)
+	keepsVote := stays && holder.Type.VotesNew()
+	if l.State == LeaseUsable && !r.holds(&l.Lease) && !keepsVote {
 		return errRemovesLeaseholder
 	}
 	c := &Command{LeaseSequence: l.Sequence, change: next}

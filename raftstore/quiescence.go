@@ -352,8 +352,9 @@ func (s *Store) wakeQueued(room int) {
 			return
 		}
 		r.mu.Lock()
-		if !r.quiescence.active && !r.mu.removed &&
-			(r.quiescence.needsWakeup || (!r.leads() && !r.fortifiesLeaderLocked())) {
+		isQuiescent := !r.quiescence.active && !r.mu.removed
+		lacksLeader := isQuiescent && !r.leads() && !r.fortifiesLeaderLocked()
+		if lacksLeader || (isQuiescent && r.quiescence.needsWakeup) {
 			r.quiescence.needsWakeup = false
 			if r.mu.leader == 0 && r.election.campaignIn == 0 {
 				r.election.campaignIn = 1

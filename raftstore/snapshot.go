@@ -412,7 +412,8 @@ func (r *Replica) discard() error {
 // A replica that was removed while it was unreachable has no other way to learn that.
 func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 	d := r.Descriptor()
-	if now.Range != r.id || now.Generation < d.Generation || (now.Generation == d.Generation && r.isMember()) {
+	isNoNews := now.Generation < d.Generation || (now.Generation == d.Generation && r.isMember())
+	if now.Range != r.id || isNoNews {
 		return nil
 	}
 	if _, still := replicaByID(now, r.replicaID); still {

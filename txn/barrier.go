@@ -138,8 +138,8 @@ func (t *Txn) HasNoUncertainty() bool {
 func (t *Txn) CanTakeSnapshot() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.hasNoReadsLocked() && !t.pinned &&
-		(t.options.Isolation == kvpb.ReadCommitted || (t.buffer.empty() && !t.hasIntents))
+	hasNoWrites := t.buffer.empty() && !t.hasIntents
+	return t.hasNoReadsLocked() && !t.pinned && (hasNoWrites || t.options.Isolation == kvpb.ReadCommitted)
 }
 
 // DiscardReads forgets the reads at the current snapshot. CanTakeSnapshot must have held before them, they must have

@@ -140,7 +140,8 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 		if err == nil {
 			return nil
 		}
-		if !IsRetryable(err) || ctx.Err() != nil || t.isEnded() || (parent != nil && IsDeadlock(err)) {
+		blocksParent := parent != nil && IsDeadlock(err)
+		if !IsRetryable(err) || ctx.Err() != nil || t.isEnded() || blocksParent {
 			// Release the locks even if the caller's context has ended.
 			if rollbackErr := t.Rollback(context.WithoutCancel(ctx)); rollbackErr != nil {
 				db.config.Logger.Debug("a transaction could not be rolled back", "error", rollbackErr)

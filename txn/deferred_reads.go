@@ -24,10 +24,11 @@ const (
 // deferReadsLocked defers the reads of the keys in the write buffer, and of those that the requests write. final is
 // set if the commit is about to send these writes. Otherwise they must be certain to stay in the buffer.
 func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
-	if t.options.Isolation.IsWeak() || t.options.StableSnapshot || t.state == stateCommitting ||
-		(!final && t.watched.mark > 0) ||
-		(t.buffer.empty() && len(requests) == 0) || t.reads.condensedBytes > 0 ||
-		max(len(t.reads.spans), len(t.locks.spans), len(requests)) > maxDeferred {
+	refreshes := !t.options.Isolation.IsWeak() && !t.options.StableSnapshot && t.state != stateCommitting
+	hasWrites := !t.buffer.empty() || len(requests) > 0
+	mayBeUndone := !final && t.watched.mark > 0
+	isLarge := t.reads.condensedBytes > 0 || max(len(t.reads.spans), len(t.locks.spans), len(requests)) > maxDeferred
+	if !refreshes || !hasWrites || mayBeUndone || isLarge {
 		return
 	}
 	deferrable := func(read kvpb.Span) bool {
@@ -35,9 +36,9 @@ func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
 		writes := func(q kvpb.Request) bool {
 			return (q.Kind == kvpb.Put || q.Kind == kvpb.Delete) && bytes.Equal(q.Key, read.Key)
 		}
-		return len(read.EndKey) == 0 && isTableKey(read.Key) &&
-			(t.buffer.get(read.Key) != nil || slices.ContainsFunc(requests, writes)) &&
-			slices.ContainsFunc(t.locks.spans, isKey)
+		isRow := len(read.EndKey) == 0 && isTableKey(read.Key)
+		isWritten := isRow && (t.buffer.get(read.Key) != nil || slices.ContainsFunc(requests, writes))
+		return isWritten && slices.ContainsFunc(t.locks.spans, isKey)
 	}
 	first := slices.IndexFunc(t.reads.spans, deferrable)
 	if first < 0 {

@@ -238,8 +238,9 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 		return t.validateWatchedReads(ctx, to)
 	}
 	err := refresh(ctx, to)
-	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld &&
-		(isTableKey(old.Key) || !IsRowConflict(err)) {
+	retry, refreshFailed := errors.AsType[*kvpb.TransactionRetryError](err)
+	isBetterCause := tooOld && (isTableKey(old.Key) || !IsRowConflict(err))
+	if refreshFailed && isBetterCause {
 		// Report the concurrent update of the row, rather than the failed refresh.
 		told := tooOldRetry(old)
 		told.Conflict = retry.Conflict

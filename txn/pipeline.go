@@ -158,8 +158,11 @@ func (t *Txn) awaitOverlappingFlushes(ctx context.Context, requests []kvpb.Reque
 		for _, f := range flushes {
 			for i := range requests {
 				q := &requests[i]
-				if (len(q.EndKey) > 0 && f.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey})) ||
-					(len(q.EndKey) == 0 && q.Kind != kvpb.Put && q.Kind != kvpb.Delete && f.buffer.get(q.Key) != nil) {
+				isSpan, isBlind := len(q.EndKey) > 0, q.Kind == kvpb.Put || q.Kind == kvpb.Delete
+				if isSpan && f.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
+					return true
+				}
+				if !isSpan && !isBlind && f.buffer.get(q.Key) != nil {
 					return true
 				}
 			}

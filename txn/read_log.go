@@ -30,7 +30,8 @@ type Window struct {
 func (w *Window) affects(read kvpb.Span) bool {
 	table, index, _, inIndex := keys.DecodeIndex(read.Key)
 	kept, isListed := w.Indexes[table]
-	return overlapsAny(read, w.Spans...) || (inIndex && isListed && !slices.Contains(kept, index))
+	inAffectedIndex := inIndex && isListed && !slices.Contains(kept, index)
+	return inAffectedIndex || overlapsAny(read, w.Spans...)
 }
 
 // readLog records what the serializable transactions of one gateway have read, and the windows in which they must not

@@ -76,8 +76,8 @@ func (t *Txn) sendWithRefresh(
 		if t.options.Isolation.IsWeak() {
 			// The server may move the snapshot if nothing has been read at it, which at Snapshot is allowed only during
 			// the first statement.
-			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 &&
-				(t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
+			mayMove := t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1
+			b.CanForwardReadTimestamp = mayMove && t.reads.empty() && t.inFlight == 0
 			if end != nil {
 				end.ReadsValidUntil = t.watched.until
 			}

@@ -58,7 +58,8 @@ func (t *Txn) seesReusedKey(key []byte, view *View) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	before, found := t.reused[table]
-	return inIndex && found && (view == nil || (view.snapshot == nil && view.Sequence > before))
+	seesInsertion := view == nil || (view.snapshot == nil && view.Sequence > before)
+	return inIndex && found && seesInsertion
 }
 
 func (t *Txn) failForReusedKey(key []byte) error {

@@ -401,7 +401,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	kinds := classify(b.Requests)
 	t.shown.noteRequests(b)
 	p := t.planLocked(b, kinds)
-	locking := (kinds.locks && !b.Mode.IsProbe()) || (kinds.conditions && len(p.requests) > 0)
+	checksConditions := kinds.conditions && len(p.requests) > 0
+	locking := checksConditions || (kinds.locks && !b.Mode.IsProbe())
 	if locking {
 		if len(t.reads.spans) <= fewDeferred {
 			t.deferReadsLocked(nil, false)
@@ -446,10 +447,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.noteSeen(p.requests, got, readAt, b.Blind)
 		}
 		tracked := p.requests
-		if b.Untracked || (locksSuffice && !kinds.reads && lockedAllAsAbsent(tracked, got)) {
-			tracked = nil
-		}
-		if b.Blind && locksSuffice && lockedAllAsExisting(tracked, got) {
+		staysAbsent := locksSuffice && !kinds.reads && lockedAllAsAbsent(tracked, got)
+		staysPresent := locksSuffice && b.Blind && lockedAllAsExisting(tracked, got)
+		if b.Untracked || staysAbsent || staysPresent {
 			tracked = nil
 		}
 		if !latest && earlier == nil {

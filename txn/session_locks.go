@@ -242,7 +242,8 @@ func (c *SessionLocks) Release(ctx context.Context, name []byte, shared bool) {
 		h.shared = false
 		spans = append(spans, kvpb.Span{Key: append(slices.Clone(name), id[:]...)})
 	}
-	if (!shared && h.exclusive) || (!h.shared && !h.exclusive) {
+	endsExclusive, holdsNothing := !shared && h.exclusive, !h.shared && !h.exclusive
+	if endsExclusive || holdsNothing {
 		h.exclusive = false
 		spans = append(spans, kvpb.Span{Key: name})
 	}

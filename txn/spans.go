@@ -72,7 +72,8 @@ func (b sortedKeys) eachSpan(add func(kvpb.Span)) {
 		add(span)
 	}
 	for _, k := range b {
-		if n > 0 && (!many || n == joinedKeys || !mayJoin(&span, &kvpb.Span{Key: k.key})) {
+		hasRoom := many && n != joinedKeys
+		if n > 0 && (!hasRoom || !mayJoin(&span, &kvpb.Span{Key: k.key})) {
 			end()
 			n = 0
 		}

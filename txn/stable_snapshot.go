@@ -103,6 +103,8 @@ func isShared(s kvpb.LockStrength) bool { return s == kvpb.LockKeyShare || s == 
 // opposed to one caused by a schema change, a clock, a deadlock or a failure.
 func IsRowConflict(err error) bool {
 	e, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-	return ok && isTableKey(e.Key) &&
-		(e.Reason == kvpb.RetryUpdated || e.Reason == kvpb.RetryDeleted || e.Reason == kvpb.RetryRefreshFailed)
+	if !ok || !isTableKey(e.Key) {
+		return false
+	}
+	return e.Reason == kvpb.RetryUpdated || e.Reason == kvpb.RetryDeleted || e.Reason == kvpb.RetryRefreshFailed
 }

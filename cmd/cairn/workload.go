@@ -112,7 +112,8 @@ func runAction(
 		"stop after this many transactions in total, instead of after --duration")
 	f.Uint64Var(&o.Seed, "seed", 1, "random seed")
 	return workloadAction(cmd, func() int { return o.Clients }, func(ctx context.Context, pool *pgxpool.Pool) error {
-		if o.Clients < 1 || o.Transactions < 0 || (o.Transactions == 0 && o.Duration <= 0) {
+		hasEnd := o.Transactions > 0 || (o.Transactions == 0 && o.Duration > 0)
+		if o.Clients < 1 || !hasEnd {
 			return errors.New("--clients and either --duration or --transactions must be positive")
 		}
 		w, err := choose(&o)

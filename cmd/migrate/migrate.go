@@ -153,7 +153,7 @@ func run(ctx context.Context, c Config, attempt func(*migration) error) error {
 			return nil
 		case ctx.Err() != nil:
 			return errors.New("interrupted; a replication that has begun continues; run the command again to resume")
-		case (!lost && !isTemporary(err)) || time.Since(reached) > reconnectTimeout || failures == maxFailures:
+		case !lost && !isTemporary(err), time.Since(reached) > reconnectTimeout, failures == maxFailures:
 			return err
 		}
 		m.say("Trying again after an error: %v", err)

@@ -53,7 +53,8 @@ type ballot struct {
 }
 
 func (b *ballot) grants(r *voteRequest) bool {
-	return b.Open && r.For != b.Vote && (b.Vote == candidacy{} || b.Vote == r.Abandoned)
+	isFree := b.Vote == candidacy{} || b.Vote == r.Abandoned
+	return b.Open && isFree && r.For != b.Vote
 }
 
 // voter is a ballot that is safe for concurrent use.

@@ -62,8 +62,8 @@ func isStore(disk vfs.FS, dir string, names []string) bool {
 	}
 	wasBegun := func(name string) bool { return exists(name) || exists(name+".new") }
 	firstFiles := append(encryption.KeyringFiles(), engine.WatermarksFile, "log/LOCK")
-	return slices.ContainsFunc(names, isSetAside) ||
-		(exists("log") && exists("state") && slices.ContainsFunc(firstFiles, wasBegun))
+	hasDatabases := exists("log") && exists("state")
+	return slices.ContainsFunc(names, isSetAside) || (hasDatabases && slices.ContainsFunc(firstFiles, wasBegun))
 }
 
 func isEmpty(disk vfs.FS, path string) bool {

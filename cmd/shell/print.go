@@ -86,7 +86,8 @@ func (p *printer) printCSV(values [][]byte) {
 	fields := make([]string, len(values))
 	for i, v := range values {
 		text := string(v)
-		if (v != nil && text == "") || text == `\.` || strings.ContainsAny(text, ",\"\r\n") {
+		looksLikeNull := v != nil && text == ""
+		if looksLikeNull || text == `\.` || strings.ContainsAny(text, ",\"\r\n") {
 			text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 		}
 		fields[i] = text

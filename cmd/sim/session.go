@@ -137,8 +137,8 @@ func sqlState(err error) string {
 // isFault reports whether an injected fault can explain an error. The statement may have taken effect.
 func isFault(err error) bool {
 	state := sqlState(err)
-	return err != nil &&
-		(state == "" || state == pgerror.StatementCompletionUnknown || strings.HasPrefix(state, "57P"))
+	isUnknown := state == "" || state == pgerror.StatementCompletionUnknown
+	return err != nil && (isUnknown || strings.HasPrefix(state, "57P"))
 }
 
 // isConflict reports whether a transaction has failed in a way that calls for a retry.

@@ -53,7 +53,8 @@ func (h *Histogram) Quantile(share float64) time.Duration {
 	rest := int64(share * float64(h.count))
 	for i, n := range h.buckets {
 		rest -= n
-		if rest < 0 || (n > 0 && rest == 0 && share >= 1) {
+		isMaximum := n > 0 && rest == 0 && share >= 1
+		if rest < 0 || isMaximum {
 			return middle(i)
 		}
 	}

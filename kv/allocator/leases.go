@@ -20,7 +20,8 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
 	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
-	settled := r.Gateway == holder.Node || (r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0)
+	mayStay := r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0
+	settled := r.Gateway == holder.Node || mayStay
 	if settled && !leaves && !r.avoids(holder) {
 		return Action{}
 	}
@@ -148,8 +149,10 @@ func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 func (x *plan) leaseByCount(holder *store, gap int) Action {
 	to := x.bestHolder(func(s *store) bool {
 		load := s.Load + x.r.Load
-		return holder.Leases-s.Leases >= gap && !x.prefers(holder, s) && !x.crowds(holder, s) &&
-			(x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
+		isLight := x.r.Load == 0 || load < minLoad
+		staysEven := load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2)
+		hasFewer := holder.Leases-s.Leases >= gap
+		return hasFewer && !x.prefers(holder, s) && !x.crowds(holder, s) && (isLight || staysEven)
 	})
 	if to == nil || !x.sampled(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
 		return Action{}
@@ -168,8 +171,9 @@ func (x *plan) leaseByLoad(holder *store) Action {
 	}
 	var to *store
 	for i := range x.voters {
-		if s := x.voters[i].store; s != nil && s.state == Healthy && !x.r.avoids(s) && x.relieves(holder, s) &&
-			(to == nil || s.Load < to.Load) {
+		s := x.voters[i].store
+		qualifies := s != nil && s.state == Healthy && !x.r.avoids(s) && x.relieves(holder, s)
+		if qualifies && (to == nil || s.Load < to.Load) {
 			to = s
 		}
 	}

@@ -145,8 +145,8 @@ func (x *plan) first(g *group, without, most int, fits func(*store) bool) *store
 // suits reports whether a store can receive a replica of the range if the voter at index without is removed. The store
 // must not have a replica, and its node must not have any other than the one that is removed.
 func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
-	return x.isApart(s, without) && s.acceptsReplicas() && x.r.Policy.allows(s) && x.keepsPreference(s, without) &&
-		(fits == nil || fits(s))
+	isAllowed := x.isApart(s, without) && s.acceptsReplicas() && x.r.Policy.allows(s)
+	return isAllowed && x.keepsPreference(s, without) && (fits == nil || fits(s))
 }
 
 // isApart reports whether a store has no voter, and its node has none except the one at index without.
@@ -168,8 +168,8 @@ func (x *plan) repairTarget(without int) *store {
 	}
 	for i := range x.stores {
 		s := &x.stores[i]
-		if s.state == Healthy && x.isApart(s, without) && x.r.Policy.allows(s) && x.fullnessAfter(s) < repairLimit &&
-			(best == nil || s.fullness < best.fullness) {
+		isAllowed := s.state == Healthy && x.isApart(s, without) && x.r.Policy.allows(s)
+		if isAllowed && x.fullnessAfter(s) < repairLimit && (best == nil || s.fullness < best.fullness) {
 			best = s
 		}
 	}
@@ -187,11 +187,12 @@ func (x *plan) widestTarget(without int, fits func(*store) bool) (*store, float3
 			continue
 		}
 		gain := x.gain(int32(i), without)
-		if best != nil && (gain < most-tiny || (gain < most+tiny && x.stores[g.order[0]].Ranges >= best.Ranges)) {
+		losesTie := best != nil && gain < most+tiny && x.stores[g.order[0]].Ranges >= best.Ranges
+		if losesTie || (best != nil && gain < most-tiny) {
 			continue
 		}
-		if s := x.first(g, without, anyCount, fits); s != nil &&
-			(best == nil || gain > most+tiny || s.Ranges < best.Ranges) {
+		gainsMost := best == nil || gain > most+tiny
+		if s := x.first(g, without, anyCount, fits); s != nil && (gainsMost || s.Ranges < best.Ranges) {
 			best, most = s, gain
 		}
 	}
@@ -213,8 +214,10 @@ func (x *plan) repair(answering int) (Action, bool) {
 	for i := range x.voters {
 		// The leaseholder's replica is replaced last, when the new replicas can take over the lease.
 		s := x.voters[i].state()
-		if (s == Dead || s == Decommissioning) &&
-			(s > which || (s == which && x.voters[leaving].Store == x.r.Leaseholder)) {
+		if s != Dead && s != Decommissioning {
+			continue
+		}
+		if s > which || (s == which && x.voters[leaving].Store == x.r.Leaseholder) {
 			leaving, which = i, s
 		}
 	}
@@ -276,8 +279,12 @@ func (x *plan) bestHolder(fits func(*store) bool) *store {
 	var best *store
 	for i := range x.voters {
 		s := x.voters[i].store
-		if s != nil && s.state == Healthy && !x.r.avoids(s) && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
-			(best == nil || x.prefers(s, best) || (!x.prefers(best, s) && s.Leases < best.Leases)) {
+		qualifies := s != nil && s.state == Healthy && !x.r.avoids(s) && s.ID != x.r.Leaseholder
+		if !qualifies || (fits != nil && !fits(s)) {
+			continue
+		}
+		winsTie := best != nil && !x.prefers(best, s) && s.Leases < best.Leases
+		if best == nil || winsTie || x.prefers(s, best) {
 			best = s
 		}
 	}
@@ -433,8 +440,12 @@ func (x *plan) bestSwap(leaving, most int, fits func(*store) bool) *store {
 	near := x.voters[leaving].near - tiny
 	for i := range x.groups {
 		g := &x.groups[i]
-		if len(g.order) == 0 || x.stores[g.order[0]].Ranges > most ||
-			(best != nil && x.stores[g.order[0]].Ranges >= best.Ranges) || x.gain(int32(i), leaving) < near {
+		if len(g.order) == 0 {
+			continue
+		}
+		fewest := x.stores[g.order[0]].Ranges
+		isTooFull := fewest > most || (best != nil && fewest >= best.Ranges)
+		if isTooFull || x.gain(int32(i), leaving) < near {
 			continue
 		}
 		if s := x.first(g, leaving, most, fits); s != nil && (best == nil || s.Ranges < best.Ranges) {

@@ -345,7 +345,8 @@ func chooseVictim(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (searchResult, []k
 	youngest := 0
 	for i := range cycle {
 		yields, chosenYields := kvpb.CanYield(cycle, i), kvpb.CanYield(cycle, youngest)
-		if (yields && !chosenYields) || (yields == chosenYields && younger(&cycle[i], &cycle[youngest])) {
+		winsTie := yields == chosenYields && younger(&cycle[i], &cycle[youngest])
+		if winsTie || (yields && !chosenYields) {
 			youngest = i
 		}
 	}

@@ -40,7 +40,8 @@ func (m *Manager) assertGrantLocked(g *Guard) {
 // be nil. It is meant for assertions, and only the request's own goroutine may call it.
 func (g *Guard) Latches(span kvpb.Span, write bool) bool {
 	return g != nil && g.latched && slices.ContainsFunc(g.request.Latches, func(l Latch) bool {
-		return (l.Write || !write) && contains(l.Span, span.Key) && bytes.Compare(span.EndKey, l.Span.EndKey) <= 0
+		isStrongEnough := l.Write || !write
+		return isStrongEnough && contains(l.Span, span.Key) && bytes.Compare(span.EndKey, l.Span.EndKey) <= 0
 	})
 }
 

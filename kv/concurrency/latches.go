@@ -87,8 +87,8 @@ func leadingRun(all []heldLatch) []heldLatch {
 		return nil
 	}
 	n := 0
-	for n < len(all) && len(all[n].Span.EndKey) == 0 &&
-		(n == 0 || bytes.Compare(all[n-1].Span.Key, all[n].Span.Key) <= 0) {
+	isInOrder := func(i int) bool { return i == 0 || bytes.Compare(all[i-1].Span.Key, all[i].Span.Key) <= 0 }
+	for n < len(all) && len(all[n].Span.EndKey) == 0 && isInOrder(n) {
 		n++
 	}
 	if n < minRun {

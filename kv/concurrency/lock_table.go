@@ -147,7 +147,8 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 	if strength == kvpb.LockNone {
 		for i := range l.holders {
 			h := &l.holders[i]
-			if h.durable && (own.IsZero() || h.txn.ID != own) && h.concerns(g) {
+			isOther := own.IsZero() || h.txn.ID != own
+			if h.durable && isOther && h.concerns(g) {
 				return blocker{h.txn, true, true}, true
 			}
 		}
@@ -188,7 +189,10 @@ func (l *lock) waitersAhead(g *Guard, mine *holder, strength kvpb.LockStrength) 
 // Queueing behind a request that waits for h would deadlock. On a table it passes no other waiters, as in PostgreSQL,
 // because transactions that read the table before they write it could otherwise starve LOCK TABLE.
 func (l *lock) passes(h *holder, wanted kvpb.LockStrength, w *waiter) bool {
-	return h != nil && (wanted <= h.strength || lockConflicts[w.strength][h.strength] || !isTable(l.key))
+	if h == nil {
+		return false
+	}
+	return wanted <= h.strength || lockConflicts[w.strength][h.strength] || !isTable(l.key)
 }
 
 func isTable(key []byte) bool {
@@ -244,7 +248,8 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 	mine := l.holder(own)
 	for i := range l.holders {
 		h := &l.holders[i]
-		if (strength == kvpb.LockNone && h.durable && h.concerns(g)) || h.conflicts(g, strength) {
+		blocksRead := strength == kvpb.LockNone && h.durable && h.concerns(g)
+		if blocksRead || h.conflicts(g, strength) {
 			add(h.txn)
 		}
 	}
@@ -739,8 +744,9 @@ func (t *lockTable) skips(g *Guard, key []byte) bool {
 		if strength != kvpb.LockNone && contains(access.Span, key) {
 			// The lock table does not know whether an intent has been committed, so a non-locking read must find out.
 			b, blocked := l.blocks(g, strength)
-			if blocked && (access.Strength != kvpb.LockNone || !b.durable) &&
-				!(b.held && t.finished.getBefore(b.txn.ID, g.known) != nil) {
+			skips := blocked && (access.Strength != kvpb.LockNone || !b.durable)
+			hasFinished := skips && b.held && t.finished.getBefore(b.txn.ID, g.known) != nil
+			if skips && !hasFinished {
 				if b.held {
 					g.NoteSkipped(&b.txn)
 				}

@@ -107,7 +107,8 @@ func SkipUnchanged(from engine.Reader, span kvpb.Span, since, until hlc.Timestam
 	defer iter.Close()
 	for iter.First(); iter.Valid(); iter.Next() {
 		key, at, err := engine.DecodeKey(iter.Key())
-		if err != nil || limit == 0 || (since.Less(at) && at.LessEq(until)) {
+		isInInterval := since.Less(at) && at.LessEq(until)
+		if err != nil || limit == 0 || isInInterval {
 			return bytes.Clone(key), err
 		}
 		limit--

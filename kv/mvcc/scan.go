@@ -367,7 +367,9 @@ func (s *scan) nextKey(valid bool) (hasVersion, hasLock bool, err error) {
 // bounded reports whether the scan has reached MaxKeys or TargetBytes.
 func (s *scan) bounded() bool {
 	o := s.o
-	return (o.MaxKeys != 0 && s.seen >= o.MaxKeys) || (o.TargetBytes != 0 && s.result.Bytes >= o.TargetBytes)
+	hasAllKeys := o.MaxKeys != 0 && s.seen >= o.MaxKeys
+	hasAllBytes := o.TargetBytes != 0 && s.result.Bytes >= o.TargetBytes
+	return hasAllKeys || hasAllBytes
 }
 
 // full reports whether the scan has reached a limit. If so, it sets Resume to continue at the current key.

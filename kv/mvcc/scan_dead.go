@@ -97,7 +97,9 @@ func (s *scan) passDead(key []byte, since hlc.Timestamp) (skipped, valid bool) {
 	d := &s.dead
 	s.result.Dead++
 	// Most runs of a table with scattered deletions are too short to be in the cache.
-	if (!d.looked || (d.near != nil && s.behind(d.far, key))) && d.open && (d.bridges || d.count >= minDeadRun/4) {
+	mayBeCached := d.open && (d.bridges || d.count >= minDeadRun/4)
+	needsLookup := !d.looked || (d.near != nil && s.behind(d.far, key))
+	if mayBeCached && needsLookup {
 		rest := kvpb.Span{Key: key, EndKey: s.span.EndKey}
 		if s.reverse {
 			rest = kvpb.Span{Key: s.span.Key, EndKey: keys.Next(key)}

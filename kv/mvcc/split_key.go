@@ -27,7 +27,8 @@ func SplitKey(
 		step, key, err = measure(from, key, end, notBefore, min(missing, splitStepBytes))
 		missing, err = missing-step.KeyBytes-step.ValueBytes, cmp.Or(err, ctx.Err())
 	}
-	if err != nil || (key != nil && missing <= 0) || bytes.Equal(end, b.End) {
+	isFound := key != nil && missing <= 0
+	if err != nil || isFound || bytes.Equal(end, b.End) {
 		return key, err
 	}
 	key, err = addressAfter(ctx, from, kvpb.Bounds{Start: keys.Later(b.Start, end), End: b.End}, missing)

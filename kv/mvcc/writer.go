@@ -231,7 +231,8 @@ func (w *Writer) Increment(key []byte, delta int64, sequence int32) (int64, erro
 	if err != nil {
 		return 0, err
 	}
-	if (delta > 0 && now > math.MaxInt64-delta) || (delta < 0 && now < math.MinInt64-delta) {
+	overflows, underflows := delta > 0 && now > math.MaxInt64-delta, delta < 0 && now < math.MinInt64-delta
+	if overflows || underflows {
 		return 0, &kvpb.RequestError{Message: "counter overflow"}
 	}
 	now += delta

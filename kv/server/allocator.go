@@ -72,7 +72,8 @@ func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator
 	}
 	left := d.Action
 	if d.Kind == allocator.TransferLease {
-		if d.at != 0 && shown(d.Lease, d.at) && (d.moved.Leaseholder == 0 || shown(d.moved.Leaseholder, d.at)) {
+		targetShowsIt := d.at != 0 && shown(d.Lease, d.at)
+		if targetShowsIt && (d.moved.Leaseholder == 0 || shown(d.moved.Leaseholder, d.at)) {
 			return allocator.Action{}
 		}
 		return left

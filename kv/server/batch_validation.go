@@ -76,7 +76,8 @@ func inspectBatch(b *kvpb.BatchRequest) batchInfo {
 		}
 	}
 	s.ascending = ascend(b.Requests)
-	s.overlaps = (s.txnWrites || s.resolves) && !s.ascending && overlap(b.Requests)
+	changesKeys := s.txnWrites || s.resolves
+	s.overlaps = changesKeys && !s.ascending && overlap(b.Requests)
 	if len(b.Requests) >= sweptKeys || b.Requests[0].Kind == kvpb.ResolveIntentRange {
 		s.lastKey = lastLookup(b.Requests)
 	}
@@ -128,7 +129,8 @@ func lastLookup(requests []kvpb.Request) (last []byte) {
 		if r.Kind == kvpb.ResolveIntentRange {
 			key = r.EndKey
 		}
-		if (r.Kind == kvpb.Get || isWrite(r.Kind) || isResolution(r.Kind)) && bytes.Compare(last, key) < 0 {
+		looksUp := r.Kind == kvpb.Get || isWrite(r.Kind) || isResolution(r.Kind)
+		if looksUp && bytes.Compare(last, key) < 0 {
 			last = key
 		}
 	}
@@ -156,14 +158,16 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		}
 	case isWrite(k):
 		s.writes, s.txnWrites, s.touchesKeys = true, true, true
-		if k == kvpb.AllocateSequence && (r.Allocate == nil || len(b.Requests) > 1 || b.Txn != nil) {
+		isAlone := len(b.Requests) == 1 && b.Txn == nil
+		if k == kvpb.AllocateSequence && (r.Allocate == nil || !isAlone) {
 			return malformed("a sequence allocation must be alone in a non-transactional batch")
 		}
-		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || (k == kvpb.ConditionalPut && r.Value == nil) ||
-			(k == kvpb.AllocateSequence && r.Allocate.Count <= 0)
+		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || (k == kvpb.ConditionalPut && r.Value == nil)
+		givesBack := k == kvpb.AllocateSequence && r.Allocate.Count <= 0
 		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
 		// fail.
-		s.grows = s.grows || (!deletes && r.Key[0] >= keys.TablePrefix)
+		addsRows := !deletes && !givesBack && r.Key[0] >= keys.TablePrefix
+		s.grows = s.grows || addsRows
 		if len(r.Earlier) > 0 && b.Txn == nil {
 			return malformed("a write without a transaction has earlier values")
 		}
@@ -342,8 +346,8 @@ func (x *execution) declare() {
 		r := &x.batch.Requests[i]
 		x.declareRequest(q, r, spanOf(r))
 	}
-	if x.isCoarse() ||
-		(len(q.Latches) >= manyLookups && !x.info.writes && !slices.ContainsFunc(q.Latches, isWriteLatch)) {
+	readsMany := len(q.Latches) >= manyLookups && !x.info.writes && !slices.ContainsFunc(q.Latches, isWriteLatch)
+	if readsMany || x.isCoarse() {
 		clear(q.Latches)
 		q.Latches = append(q.Latches[:0], concurrency.Latch{
 			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,

@@ -365,8 +365,11 @@ func (x *execution) read(i int) error {
 		if err == nil && r.IfAbsent && a.Found {
 			return x.meetStoredChange(r.Key)
 		}
-		if err == nil && r.Lock != kvpb.LockNone && (a.Found || o.Skip == nil ||
-			(o.SkipAbove.IsEmpty() && !o.Skip(r.Key))) {
+		if err != nil || r.Lock == kvpb.LockNone {
+			return err
+		}
+		mayBeSkipped := !a.Found && o.Skip != nil
+		if !mayBeSkipped || (o.SkipAbove.IsEmpty() && !o.Skip(r.Key)) {
 			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock})
 		}
 	case kvpb.Scan, kvpb.ReverseScan:
@@ -417,7 +420,8 @@ func (x *execution) meetOtherLocks() error {
 
 // exhausted reports whether the batch has reached its limit on keys or bytes.
 func (x *execution) exhausted() bool {
-	return (x.batch.MaxKeys > 0 && x.keysLeft <= 0) || (x.batch.TargetBytes > 0 && x.bytesLeft <= 0)
+	hasAllKeys, hasAllBytes := x.batch.MaxKeys > 0 && x.keysLeft <= 0, x.batch.TargetBytes > 0 && x.bytesLeft <= 0
+	return hasAllKeys || hasAllBytes
 }
 
 func (x *execution) bound(o *mvcc.ReadOptions) {

@@ -93,8 +93,9 @@ func (k *intentKeys) load(lease int64, from engine.Reader, d *kvpb.RangeDescript
 func (k *intentKeys) addLocked(owner kvpb.TxnID, written [][]byte) {
 	for i, key := range written {
 		// A bulk write leaves half of the set to other transactions.
-		if len(written) >= manyWrites && (2*k.keys.Len() >= maxIntentKeys || 2*k.bytes >= maxIntentBytes) &&
-			owner != (kvpb.TxnID{}) && k.addBulkLocked(owner, written[i:]) {
+		isBulk := len(written) >= manyWrites && owner != (kvpb.TxnID{})
+		isHalfFull := 2*k.keys.Len() >= maxIntentKeys || 2*k.bytes >= maxIntentBytes
+		if isBulk && isHalfFull && k.addBulkLocked(owner, written[i:]) {
 			return
 		}
 		if k.keys.Len() >= maxIntentKeys || k.bytes+len(key) > maxIntentBytes {
@@ -200,7 +201,8 @@ func (k *intentKeys) narrow(
 	defer k.mu.Unlock()
 	// The set can start anew if the range has no intents. A concurrent writer is either already counted, or adds its
 	// intents after this mutex is released.
-	if (!k.complete || k.bulk != nil) && k.lease == x.lease.Sequence && intents() == 0 {
+	isInexact := !k.complete || k.bulk != nil
+	if isInexact && k.lease == x.lease.Sequence && intents() == 0 {
 		k.complete, k.bulk = true, nil
 	}
 	if !k.complete || (k.keys.Len() == 0 && k.bulk == nil) {

@@ -47,7 +47,9 @@ func (r *recentReads) above(span kvpb.Span, at hlc.Timestamp, id kvpb.TxnID) (se
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i := range r.reads {
-		if read := &r.reads[i]; at.LessEq(read.at) && (id.IsZero() || id != read.by) && touch(span, read.span) {
+		read := &r.reads[i]
+		isByOther := id.IsZero() || id != read.by
+		if isByOther && at.LessEq(read.at) && touch(span, read.span) {
 			return *read, true
 		}
 	}
@@ -62,7 +64,8 @@ func (x *execution) checkedRequests() []kvpb.Request {
 // below the clock, at which the next lease would start.
 func (x *execution) assertServed() {
 	for _, r := range x.checkedRequests() {
-		if ((isRead(r.Kind) && !r.Immutable) || isWrite(r.Kind)) && !x.guard.Latches(spanOf(&r), isWrite(r.Kind)) {
+		needsLatch := (isRead(r.Kind) && !r.Immutable) || isWrite(r.Kind)
+		if needsLatch && !x.guard.Latches(spanOf(&r), isWrite(r.Kind)) {
 			invariants.Violated("a request of kind %d was evaluated without a latch on %x", r.Kind, r.Key)
 		}
 	}
@@ -78,7 +81,8 @@ func (x *execution) assertRead() {
 		return // A SKIP LOCKED read passes over the keys that are being written, at whatever timestamp.
 	}
 	for i, r := range x.checkedRequests() {
-		read := (isRead(r.Kind) && !r.Immutable) || r.Kind == kvpb.Refresh || r.Kind == kvpb.RefreshRange
+		refreshes := r.Kind == kvpb.Refresh || r.Kind == kvpb.RefreshRange
+		read := refreshes || (isRead(r.Kind) && !r.Immutable)
 		if read && x.answers[i].Resume == nil && !readsNotifications(spanOf(&r)) {
 			span := kvpb.Span{Key: bytes.Clone(r.Key), EndKey: bytes.Clone(r.EndKey)}
 			x.server.recentReads.add(servedRead{span, x.readAt, x.id})
@@ -130,7 +134,9 @@ func (x *execution) assertApplied() {
 // assertNotResurrected checks that the new state t of a transaction does not undo an outcome that the store knows.
 func (x *execution) assertNotResurrected(t *kvpb.Transaction) {
 	how, _ := x.server.ended.outcome(t.ID)
-	if (how == endedAborted && t.Status != kvpb.Aborted) || (how == endedCommitted && t.Status == kvpb.Pending) {
+	undoesAbort := how == endedAborted && t.Status != kvpb.Aborted
+	undoesCommit := how == endedCommitted && t.Status == kvpb.Pending
+	if undoesAbort || undoesCommit {
 		invariants.Violated("transaction %s has ended, but is resurrected with status %v", t.ID.Short(), t.Status)
 	}
 }

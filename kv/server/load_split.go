@@ -226,7 +226,8 @@ func (s *Server) splitHelps(r *replica, node nodeLoad, now time.Time) bool {
 	}
 	// The parts of a range that one gateway uses would stay together. If every node has all the data, a split moves
 	// only the work of the leaseholder, and that is worth its cost only if this node has no time left.
-	return node.hasPeers && r.load.gateways.steady() == 0 && (node.saturated || !s.isEverywhere(r.raft.Descriptor()))
+	partsCouldMove := node.hasPeers && r.load.gateways.steady() == 0
+	return partsCouldMove && (node.saturated || !s.isEverywhere(r.raft.Descriptor()))
 }
 
 // loadCanMove reports whether there is another node that a part of a range could move to.

@@ -13,7 +13,8 @@ import (
 
 // mayPassLocks reports whether a request needs a lock on its key only if that has no value.
 func (x *execution) mayPassLocks(r *kvpb.Request) bool {
-	return (r.IfAbsent || (r.Kind == kvpb.ConditionalPut && r.Expected == nil)) && !x.awaitsAll
+	inserts := r.Kind == kvpb.ConditionalPut && r.Expected == nil
+	return (r.IfAbsent || inserts) && !x.awaitsAll
 }
 
 // meetPassedLocks returns errMetLock if the batch is about to lock or write a key whose lock it has passed. A batch

@@ -464,8 +464,9 @@ const (
 // mayMerge reports whether two adjacent ranges may be merged, given their combined size in bytes and their combined
 // weightedLoad.
 func mayMerge(left, right *kvpb.RangeDescriptor, bytes int64, load float64, maxBytes int64, splitRate float64) bool {
-	return string(left.End) == string(right.Start) && mayMergeAt(right.Start) && !right.Sticky &&
-		bytes < maxBytes/mergeSizePart && (!right.ForLoad || splitRate <= 0 || load < splitRate/mergeLoadPart)
+	mayJoin := string(left.End) == string(right.Start) && mayMergeAt(right.Start) && !right.Sticky
+	isCalm := !right.ForLoad || splitRate <= 0 || load < splitRate/mergeLoadPart
+	return mayJoin && isCalm && bytes < maxBytes/mergeSizePart
 }
 
 // mergeLimit returns the split size that applies to a merge of a range with its right neighbor. The pieces of a large

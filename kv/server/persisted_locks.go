@@ -60,8 +60,10 @@ func (s *storedLocks) cover(first, last []byte) {
 
 // mayHave reports whether a span may have stored locks. s may be nil.
 func (s *storedLocks) mayHave(span kvpb.Span) bool {
-	return s != nil && bytes.Compare(span.Key, s.last) <= 0 &&
-		(bytes.Compare(span.Key, s.first) >= 0 || bytes.Compare(span.EndKey, s.first) > 0)
+	if s == nil || bytes.Compare(span.Key, s.last) > 0 {
+		return false
+	}
+	return bytes.Compare(span.Key, s.first) >= 0 || bytes.Compare(span.EndKey, s.first) > 0
 }
 
 // persistLocks evaluates a PersistLocks request.
@@ -176,7 +178,8 @@ func (x *execution) closeStored(err error) error {
 // mayMeetStoredLocks reports whether the range may have stored locks of other transactions.
 func (x *execution) mayMeetStoredLocks() bool {
 	s := x.replica.storedLocks.Load()
-	return s != nil && (s.owner != x.id || x.txn == nil) && !faultinject.Broken(faultinject.StoredLocksAreMet)
+	areOthers := s != nil && (s.owner != x.id || x.txn == nil)
+	return areOthers && !faultinject.Broken(faultinject.StoredLocksAreMet)
 }
 
 // isBlockedBy reports whether a stored lock keeps the batch from locking its key at the given strength. Like the lock
@@ -294,8 +297,8 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 		}
 		x.storedLeft--
 		last = l.Key
-		released := args.Status != kvpb.Pending ||
-			(l.Strength > args.Kept && args.Released.Start <= l.First && l.Last <= args.Released.End)
+		isMarked := args.Released.Start <= l.First && l.Last <= args.Released.End
+		released := args.Status != kvpb.Pending || (isMarked && l.Strength > args.Kept)
 		if l.Txn.ID == args.Txn.ID && released {
 			failed = x.writer.Batch.Delete(persistedLockKey(l), nil)
 		}

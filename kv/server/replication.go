@@ -44,7 +44,8 @@ func (s *Server) judge(d *kvpb.RangeDescriptor, p raftstore.Progress) (h rangeHe
 	}
 	h.unavailable = !d.HasQuorum(isCurrent)
 	h.underreplicated = h.unavailable || !led || len(h.lagging) > 0 || s.lacksVoters(d, isUp)
-	h.counts = p.Leader == s.Node || (votes && (!led || p.Damaged))
+	standsIn := votes && (!led || p.Damaged)
+	h.counts = p.Leader == s.Node || standsIn
 	return h
 }
 

@@ -365,8 +365,7 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			x.refreshed = x.server.refreshPrepared(ctx, stale)
 			continue
 		}
-		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.info.push != nil &&
-			x.info.push.Type != kvpb.PushTouch && (alive.Pushee.Prepared == nil || x.info.push.Type == kvpb.PushAbort) {
+		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && waitsFor(x.info.push, alive) {
 			response, err := x.waitForPush(ctx, alive)
 			if response != nil || err != nil {
 				return response, err
@@ -375,6 +374,14 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 		}
 		return nil, err
 	}
+}
+
+// waitsFor reports whether a push, which may be nil, waits for a transaction that it has failed to push.
+func waitsFor(push *kvpb.PushArgs, alive *kvpb.TransactionPushError) bool {
+	if push == nil || push.Type == kvpb.PushTouch {
+		return false
+	}
+	return alive.Pushee.Prepared == nil || push.Type == kvpb.PushAbort
 }
 
 func (x *execution) finish() {

@@ -118,8 +118,13 @@ func (rules Rules) Match(c Client) *Rule {
 	for i := range rules {
 		r := &rules[i]
 		// Cairn has no Unix-domain socket, so a rule of the type "local" matches nothing.
-		if (r.kind == "host" || (r.kind == "hostssl" && c.Encrypted) || (r.kind == "hostnossl" && !c.Encrypted)) &&
-			(!r.network.IsValid() || r.network.Contains(c.Address.WithZone(""))) &&
+		requiredKind := "hostnossl"
+		if c.Encrypted {
+			requiredKind = "hostssl"
+		}
+		matchesKind := r.kind == "host" || r.kind == requiredKind
+		matchesAddress := !r.network.IsValid() || r.network.Contains(c.Address.WithZone(""))
+		if matchesKind && matchesAddress &&
 			slices.ContainsFunc(r.databases, c.matchesDatabase) && slices.ContainsFunc(r.users, c.matchesUser) {
 			return r
 		}

@@ -132,9 +132,9 @@ var errLost = errors.New("the connection was lost before COMMIT: nothing was com
 // isConnectionFailure reports whether err means that a connection could not be made or was lost.
 func isConnectionFailure(err error) bool {
 	if state := sqlState(err); state != "" {
-		return (strings.HasPrefix(state, connectionExceptions) && state != protocolViolation) ||
-			(strings.HasPrefix(state, operatorInterventions) && state != databaseDropped) ||
-			(state == tooManyConnections && failedToConnect(err))
+		isBroken := strings.HasPrefix(state, connectionExceptions) && state != protocolViolation
+		isShutDown := strings.HasPrefix(state, operatorInterventions) && state != databaseDropped
+		return isBroken || isShutDown || (state == tooManyConnections && failedToConnect(err))
 	}
 	_, isNetwork := errors.AsType[*net.OpError](err)
 	_, isLookup := errors.AsType[*net.DNSError](err)
@@ -184,8 +184,8 @@ func Statement(ctx context.Context, o Options, fn func() error) error {
 	}
 	return o.repeat(ctx, func() error {
 		err := fn()
-		if sqlState(err) == completionUnknown ||
-			((isConnectionFailure(err) || errors.Is(err, context.Canceled)) && !failedToConnect(err)) {
+		isInterrupted := isConnectionFailure(err) || errors.Is(err, context.Canceled)
+		if sqlState(err) == completionUnknown || (isInterrupted && !failedToConnect(err)) {
 			return &UnknownOutcomeError{err}
 		}
 		return err

@@ -261,8 +261,9 @@ func LockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
 		return lock, nil
 	}
 	text := err.Error()
-	if errors.Is(err, syscall.EAGAIN) || (errors.Is(err, syscall.EACCES) && strings.Contains(text, "LOCK")) ||
-		strings.Contains(text, "lock held") || strings.Contains(text, "resource temporarily unavailable") {
+	isBusy := errors.Is(err, syscall.EAGAIN) || (errors.Is(err, syscall.EACCES) && strings.Contains(text, "LOCK"))
+	if isBusy || strings.Contains(text, "lock held") ||
+		strings.Contains(text, "resource temporarily unavailable") {
 		return nil, &LockedError{Dir: dir}
 	}
 	return nil, fmt.Errorf("store %s: %w", dir, err)

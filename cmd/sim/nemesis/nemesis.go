@@ -448,10 +448,11 @@ func (n *injection) cut(f Fault) {
 		n.struck = nil
 	}
 	n.eachLink(func(from, to string) {
+		touchesVictim := from == victim || to == victim
+		joinsBoth := victim != other && touchesVictim && (from == other || to == other)
 		switch {
 		case f == OneWay && hears && from == victim, f == OneWay && !hears && to == victim,
-			f == Bridge && victim != other && ((from == victim && to == other) || (from == other && to == victim)),
-			(f == Stop || f == Partition) && (from == victim || to == victim):
+			f == Bridge && joinsBoth, (f == Stop || f == Partition) && touchesVictim:
 			w.Cut(from, to)
 		}
 	})
