@@ -36,7 +36,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/sql/types/limit"
-	_ "github.com/cairndb/cairn/sql/types/postgis"
 	"github.com/cairndb/cairn/sql/vacuum"
 	"github.com/cairndb/cairn/txn"
 )

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file has the ways in which a branch differs from the copy of a template. See docs/design/branches.md.
@@ -112,11 +113,14 @@ func (o *Original) QualifiedName(d Descriptor) string {
 	return d.Head().Name
 }
 
-// IsCronHome reports whether d is the table that names the database in which pg_cron runs its jobs. It is empty in a
-// branch, so the jobs do not run even if the branch gets the name of its parent.
-func (o *Original) IsCronHome(d Descriptor) bool {
+// IsUnbranched reports whether d is one of the types.Extension.UnbranchedTables, which are empty in a branch.
+func (o *Original) IsUnbranched(d Descriptor) bool {
 	extension, isMember := o.past.Get(d.Head().MemberOf).(*Extension)
-	return isMember && extension.Name == "pg_cron" && d.Kind() == TableKind && d.Head().Name == "home"
+	if !isMember || d.Kind() != TableKind {
+		return false
+	}
+	e := types.ExtensionNamed(extension.Name)
+	return e != nil && slices.Contains(e.UnbranchedTables, d.Head().Name)
 }
 
 // presentRole returns the present name of the role that had a name at the time of o, and whether it still exists. The

@@ -10,7 +10,7 @@ func DefaultStorage(t *types.T) byte {
 	switch {
 	case t.Size > 0 || t.Size == -2,
 		t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID,
-		t.OID == types.CubeOID:
+		t.Base != nil && t.Base.Inline:
 		return 'p'
 	case t.OID == types.NumericOID, t.OID == types.InetOID, t.OID == types.CidrOID:
 		return 'm'

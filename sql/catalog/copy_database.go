@@ -130,7 +130,7 @@ func (x *Transaction) PlanCopy(ctx context.Context, o *Original, own *Database) 
 		if t, ok := d.(*Table); ok && own.Branch != nil && t.Expiry() != nil {
 			t.Parameters = Settings(t.Parameters).With(TTLJobEnabledParameter, "false")
 		}
-		if t, ok := d.(*Table); ok && (own.Branch == nil || !o.IsCronHome(originals[i])) {
+		if t, ok := d.(*Table); ok && (own.Branch == nil || !o.IsUnbranched(originals[i])) {
 			c.Tables = append(c.Tables, TableCopy{originals[i].(*Table), t})
 		}
 	}

@@ -264,7 +264,7 @@ func DescribeMember(ctx context.Context, r Resolver, member types.OID) string {
 	if t, ok := types.ByOID(member); ok {
 		return "type " + ShownTypeName(ctx, r, t)
 	}
-	if t := textsearch.Template(member); t == textsearch.UnaccentTemplate {
+	if t := textsearch.Template(member); t.String() != "" {
 		return "text search template " + ExtensionQualifier(ctx, r, member) + t.String()
 	}
 	if d := MemberStandIn(member); d != nil {

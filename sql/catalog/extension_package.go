@@ -68,7 +68,7 @@ func (x *Transaction) Package(ctx context.Context, name string, lock kvpb.LockSt
 
 // EachPackage visits the built-in packages, and then the stored ones in the order of their names.
 func (x *Transaction) EachPackage(ctx context.Context, visit func(*extension.Package)) error {
-	for _, e := range types.Extensions {
+	for _, e := range types.Extensions() {
 		visit(extension.BuiltIn(e))
 	}
 	const pageBytes = 1 << 20

@@ -122,29 +122,29 @@ type IndexColumn struct {
 	Collation string `json:"collation,omitempty"`
 	// Recollated is set if Column is computed, and is merely a column of the table with another collation.
 	Recollated bool `json:"recollated,omitempty"`
-	// LabelKeys is set if the keys have the order of ltree. Before version.Results they were the bytes of paths, in
-	// which hyphens sort differently, and such keys can only serve equality. It must not change while keys exist.
-	LabelKeys bool `json:"labelKeys,omitempty"`
+	// OrderedKeys is set if the keys have the types.Order of their type. Before version.Results they were the bytes of
+	// the values, and such keys can only serve equality. It must not change while keys exist.
+	OrderedKeys bool `json:"labelKeys,omitempty"`
 }
 
 // KeyType returns the type with which a column of an index or of the partition key is encoded.
 func (t *Table) KeyType(c IndexColumn) *types.T {
-	if c.LabelKeys {
-		return t.Columns[c.Column-1].Type.WithLabelKeys()
+	if c.OrderedKeys {
+		return t.Columns[c.Column-1].Type.WithOrderedKeys()
 	}
 	return t.Columns[c.Column-1].Type
 }
 
 // LosesOrder reports whether the keys of a column may have another order than its values.
 func (t *Table) LosesOrder(c IndexColumn) bool {
-	return !c.LabelKeys && t.Column(c.Column).Type.HasLtree()
+	return !c.OrderedKeys && t.Column(c.Column).Type.NeedsOrderedKeys()
 }
 
 // WithKeysOf returns a copy of key columns with the encoding that new keys have at a cluster version.
 func (t *Table) WithKeysOf(v version.Version, columns ...IndexColumn) []IndexColumn {
 	columns = slices.Clone(columns)
 	for i, c := range columns {
-		columns[i].LabelKeys = v >= version.Results && t.Column(c.Column).Type.HasLtree()
+		columns[i].OrderedKeys = v >= version.Results && t.Column(c.Column).Type.NeedsOrderedKeys()
 	}
 	return columns
 }

@@ -222,9 +222,15 @@ func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
 	return attached.(*Type).T(), true
 }
 
-// Load returns the type that a descriptor has stored. It is error XX001 if the set does not have it.
+// Load returns the type that a descriptor has stored. It is error XX001 if the set does not have it, or 0A000 if it
+// belongs to an extension that this build lacks.
 func (s *TypeSet) Load(stored StoredType) (*types.T, error) {
 	missing := func(oid types.OID) error {
+		if oid.CanBeOfExtension() {
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"the type with OID %d belongs to an extension that this build of Cairn does not have", oid).
+				WithHint("Run a build that has the extension.")
+		}
 		return pgerror.Newf(pgerror.DataCorrupted,
 			"the catalog refers to a type with OID %d, which does not exist", oid)
 	}

@@ -14,7 +14,7 @@ import (
 // partitions, however coarse their entries are.
 type vectorSearch struct {
 	*nearestSearch
-	partitions *access.VectorSearch
+	partitions access.VectorSearch
 	// pool has the rows of the partitions that have not been returned.
 	pool     []rankedRow
 	finished bool

@@ -109,6 +109,24 @@ func (n *Node) Start() {
 	}
 }
 
+// A SchemaFollower is a service whose background work depends on the objects in the catalog.
+type SchemaFollower interface {
+	// SetSchema receives the descriptors of all databases when they have changed. They may be outdated.
+	SetSchema([]catalog.Descriptor)
+	// Schedule is called periodically, and starts the jobs that are due.
+	Schedule(context.Context) error
+}
+
+// SchemaFollowers returns the services that implement SchemaFollower.
+func (n *Node) SchemaFollowers() (followers []SchemaFollower) {
+	for _, service := range n.services {
+		if f, ok := service.(SchemaFollower); ok {
+			followers = append(followers, f)
+		}
+	}
+	return followers
+}
+
 // Close stops the services.
 func (n *Node) Close() { closeAll(n.services) }
 

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"embed"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,17 +16,15 @@ import (
 
 // This file runs the scripts of extensions, and has the rules that apply to the statements in them.
 
-// builtInScripts create those members of built-in extensions that are ordinary objects, such as domains.
-//
-//go:embed extensions/*.sql
-var builtInScripts embed.FS
-
 // ScriptDefines reports whether the script of a built-in extension creates a function with a name. The extension's
 // other routines have been added by users.
 func ScriptDefines(extension, function string) bool {
-	text, _ := builtInScripts.ReadFile("extensions/" + extension + ".sql") // Most have no script.
-	return slices.ContainsFunc(functionDefinition.FindAllSubmatch(text, -1), func(match [][]byte) bool {
-		return strings.EqualFold(string(match[1]), function)
+	e := types.ExtensionNamed(extension)
+	if e == nil {
+		return false
+	}
+	return slices.ContainsFunc(functionDefinition.FindAllStringSubmatch(e.Script, -1), func(match []string) bool {
+		return strings.EqualFold(match[1], function)
 	})
 }
 
@@ -110,8 +107,7 @@ func (env *Env) scriptText(ctx context.Context, p *extension.Package, s extensio
 	case s.From != "": // All versions of a built-in extension have the same members.
 		return "", nil
 	}
-	text, _ := builtInScripts.ReadFile("extensions/" + p.Name + ".sql") // Most have no script.
-	return string(text), nil
+	return types.ExtensionNamed(p.Name).Script, nil
 }
 
 // scriptRole returns Script.Role, or error 42501 if the user may not run a script. That of a trusted extension runs as

@@ -144,7 +144,7 @@ func (env *Env) describeIncremental(ctx context.Context, view *catalog.Table) (*
 	keys := slices.Clone(shape.Groups)
 	for _, a := range shape.Aggregates {
 		if a.KeepsInputs() {
-			if a.Input.HasLtree() { // The keys of input rows lack LabelKeys.
+			if a.Input.NeedsOrderedKeys() { // The keys of input rows lack OrderedKeys.
 				return nil, nil, bind.NotIncremental("min or max of type " + a.Input.String())
 			}
 			keys = append(keys, a.Input)

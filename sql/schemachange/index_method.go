@@ -126,7 +126,7 @@ func (env *Env) checkIndexedType(
 	case t.Family == types.ArrayFamily || t.Family == types.TupleFamily:
 		return rowenc.CanBeKey(t)
 	case m.IsVector():
-		return m.CheckVectorColumn(t)
+		return m.Vector.CheckColumn(t)
 	}
 	return nil
 }
@@ -228,8 +228,8 @@ func (env *Env) train(ctx context.Context, t *catalog.Table, ix *catalog.Index, 
 // sampleVectors passes all rows of t to a new Trainer for the vector index ix. separate is as for train.
 func (env *Env) sampleVectors(
 	ctx context.Context, t *catalog.Table, ix *catalog.Index, separate bool,
-) (*access.Trainer, error) {
-	trainer, err := access.NewTrainer(access.NewIndex(t, ix))
+) (access.Trainer, error) {
+	trainer, err := access.NewIndex(t, ix).NewTrainer()
 	if err != nil {
 		return nil, err
 	}

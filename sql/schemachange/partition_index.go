@@ -88,7 +88,7 @@ func indexShape(t *catalog.Table, ix *catalog.Index, in *catalog.Table) (shape c
 	}
 	for _, k := range ix.Columns {
 		name(k.Column)
-		k.Column, k.Name, k.Descending, k.NullsFirst, k.LabelKeys = 0, "", false, false, false
+		k.Column, k.Name, k.Descending, k.NullsFirst, k.OrderedKeys = 0, "", false, false, false
 		shape.Columns = append(shape.Columns, k)
 	}
 	for _, id := range ix.Stored {

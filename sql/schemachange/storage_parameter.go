@@ -73,7 +73,7 @@ var (
 		catalog.TTLJobEnabledParameter:    booleanParameter,
 		"user_catalog_table":              booleanParameter,
 	}
-	// indexParameters has the parameters of each index method.
+	// indexParameters has the parameters of the index methods of pg_catalog.
 	indexParameters = map[string]map[string]storageParameter{
 		catalog.BTree: {
 			"fillfactor":                        integerParameter(10, 100),
@@ -81,25 +81,13 @@ var (
 			"vacuum_cleanup_index_scale_factor": {"floating point", 0, 1e10},
 			shardsParameter:                     integerParameter(2, rowenc.MaxShards),
 		},
-		"hash":    {"fillfactor": integerParameter(10, 100)},
-		"gist":    {"fillfactor": integerParameter(10, 100), "buffering": {kind: "enum"}},
-		"spgist":  {"fillfactor": integerParameter(10, 100)},
-		"gin":     {"fastupdate": booleanParameter, "gin_pending_list_limit": integerParameter(64, math.MaxInt32)},
-		"brin":    {"pages_per_range": integerParameter(1, 131072), "autosummarize": booleanParameter},
-		"bloom":   bloomParameters(),
-		"hnsw":    {"m": integerParameter(2, 100), "ef_construction": integerParameter(4, 1000)},
-		"ivfflat": {"lists": integerParameter(1, 32768)},
+		"hash":   {"fillfactor": integerParameter(10, 100)},
+		"gist":   {"fillfactor": integerParameter(10, 100), "buffering": {kind: "enum"}},
+		"spgist": {"fillfactor": integerParameter(10, 100)},
+		"gin":    {"fastupdate": booleanParameter, "gin_pending_list_limit": integerParameter(64, math.MaxInt32)},
+		"brin":   {"pages_per_range": integerParameter(1, 131072), "autosummarize": booleanParameter},
 	}
 )
-
-// bloomParameters returns the parameters of a Bloom index, which are the bits of a signature and of each column in it.
-func bloomParameters() map[string]storageParameter {
-	parameters := map[string]storageParameter{"length": integerParameter(1, 4096)}
-	for i := range maxIndexColumns {
-		parameters["col"+strconv.Itoa(i+1)] = integerParameter(1, 4095)
-	}
-	return parameters
-}
 
 // shardsParameter is Cairn's own parameter of B-trees, which makes them hash-sharded.
 const shardsParameter = "shards"
@@ -118,7 +106,11 @@ func shardsIn(parameters []string) int {
 // setIndexParameters is setParameters for an index of the given method.
 func setIndexParameters(recorded []string, options []parser.Option, method string) ([]string, error) {
 	ofAllMethods := map[string]storageParameter{catalog.LabelParameter: {kind: "string"}}
-	return setParameters(recorded, options, indexParameters[method], ofAllMethods)
+	own := indexParameters[method]
+	if m := access.MethodNamed(method); m != nil && m.Extension != "" {
+		own = integerParameters(m.Parameters)
+	}
+	return setParameters(recorded, options, own, ofAllMethods)
 }
 
 // alterIndexParameters carries out ALTER INDEX SET or RESET.
@@ -145,13 +137,22 @@ func classParameters(c *access.Class) map[string]storageParameter {
 			"n_distinct_per_range": {"floating point", -1, math.MaxInt32},
 			"false_positive_rate":  {"floating point", 0.0001, 0.25},
 		}
-	case c.Name == "gist__int_ops":
-		return map[string]storageParameter{"numranges": integerParameter(1, 252)}
-	case c.Method.Name == "gist" && (c.Input == "tsvector" ||
-		slices.Contains([]string{"pg_trgm", "hstore", "ltree", "intarray"}, c.Extension)):
-		return map[string]storageParameter{"siglen": integerParameter(1, 2024)}
+	case c.Method.Name == "gist" && c.Input == "tsvector":
+		return integerParameters(access.SignatureLength)
 	}
-	return nil
+	return integerParameters(c.Parameters)
+}
+
+// integerParameters converts the parameters that an extension has declared. It returns nil if there are none.
+func integerParameters(declared access.Parameters) map[string]storageParameter {
+	if len(declared) == 0 {
+		return nil
+	}
+	parameters := map[string]storageParameter{}
+	for name, bounds := range declared {
+		parameters[name] = integerParameter(float64(bounds.Min), float64(bounds.Max))
+	}
+	return parameters
 }
 
 // check returns an error unless text is a value of the parameter.

@@ -90,7 +90,7 @@ func (env *Env) findTextSearchObject(ctx context.Context, n parser.ObjectName) (
 }
 
 func (env *Env) findDictionaryTemplate(ctx context.Context, name parser.TableName) (textsearch.Template, error) {
-	for _, t := range textsearch.Templates {
+	for _, t := range textsearch.Templates() {
 		visible, err := mayBeBuiltIn(name), error(nil)
 		if e := types.OID(t).Extension(); e != nil {
 			_, visible, err = catalog.ExtensionPosition(ctx, env.catalog, e, name.Schema)

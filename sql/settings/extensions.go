@@ -1,33 +1,34 @@
 package settings
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"slices"
+	"strings"
+)
 
-// extensionParameters returns the parameters of pgvector and isn.
-func extensionParameters() []*Parameter {
-	number := func(name, kind, standard, maximum, description string) *Parameter {
-		return &Parameter{
-			Name: name, Kind: kind, Default: standard, minimum: "1", maximum: maximum, Description: description,
-		}
+// OfExtension describes a parameter of an extension. The fields are as in Parameter.
+type OfExtension struct {
+	Name, Kind, Default, Description string
+	// Minimum and Maximum limit a number, and Choices are the values of an enum.
+	Minimum, Maximum string
+	Choices          []string
+	// OfDatabase is set if no session can change the value, but a superuser can store one for a database.
+	OfDatabase bool
+	// Read converts a value to its canonical form. If it is nil, Kind determines the conversion.
+	Read func(text string) (string, error)
+}
+
+// Register adds a parameter of an extension. It must only be called from init functions.
+func Register(c OfExtension) {
+	p := &Parameter{
+		Name: c.Name, Kind: c.Kind, Default: c.Default, Description: c.Description, Category: "Customized Options",
+		Context: "user", minimum: c.Minimum, maximum: c.Maximum, choices: c.Choices, read: c.Read,
 	}
-	const unlimited = "Has no effect, because a search always continues until it has enough rows."
-	iterative := func(name string, choices ...string) *Parameter {
-		return &Parameter{Name: name, Kind: "enum", Default: "off", choices: choices, Description: unlimited}
+	if c.OfDatabase {
+		p.Context, p.Hidden, p.Stored = "sighup", true, true
 	}
-	all := []*Parameter{
-		number("hnsw.ef_search", "integer", "40", "1000", "Sets how thoroughly an hnsw index is searched."),
-		number("hnsw.max_scan_tuples", "integer", "20000", "2147483647", unlimited),
-		number("hnsw.scan_mem_multiplier", "real", "1", "1000", unlimited),
-		iterative("hnsw.iterative_scan", "off", "relaxed_order", "strict_order"),
-		number("ivfflat.probes", "integer", "1", "32768", "Sets the least number of lists that a search reads."),
-		number("ivfflat.max_probes", "integer", "32768", "32768", unlimited),
-		iterative("ivfflat.iterative_scan", "off", "relaxed_order"),
-		{
-			Name: types.WeakProductNumbers, Kind: "bool", Default: "off",
-			Description: "Lets the types of isn accept a wrong check digit.",
-		},
-	}
-	for _, p := range all {
-		p.Category, p.Context = "Customized Options", "user"
-	}
-	return all
+	name := strings.ToLower(p.Name)
+	at, _ := slices.BinarySearchFunc(sorted, name, func(other *Parameter, name string) int {
+		return strings.Compare(strings.ToLower(other.Name), name)
+	})
+	sorted, byName[name] = slices.Insert(sorted, at, p), p
 }

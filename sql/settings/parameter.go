@@ -163,20 +163,9 @@ func init() {
 		p.Category, p.Context, p.Hidden = "Resource Usage", "superuser", true
 		sorted = append(sorted, p)
 	}
-	sorted = append(sorted, extensionParameters()...)
 	sorted = append(sorted, budgetParameters()...)
-	for _, threshold := range [][3]string{
-		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
-	} {
-		sorted = append(sorted, &Parameter{
-			Name: "pg_trgm." + threshold[0] + "_threshold", Default: threshold[1], Category: "Customized Options",
-			Description: "Sets the threshold used by the " + threshold[2] + " operator.", Context: "user", Kind: "real",
-			minimum: "0", maximum: "1",
-		})
-	}
 	sorted = append(sorted, hintingParameters()...)
 	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters(), []*Parameter{versionParameter()})
-	sorted = append(sorted, cronParameters()...)
 	slices.SortFunc(sorted, func(a, b *Parameter) int {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})

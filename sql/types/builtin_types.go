@@ -70,7 +70,6 @@ const (
 	CircleOID                OID = 718
 	TSVectorOID              OID = 3614
 	TSQueryOID               OID = 3615
-	CitextOID                OID = 13901
 	RecordOID                OID = 2249
 	CstringOID               OID = 2275
 	AnyOID                   OID = 2276
@@ -161,7 +160,6 @@ var (
 		return textsearch.DecodeVector(s).SortKey()
 	})
 	TSQuery               = keyedType(TSQueryOID, textsearch.QuerySortKey)
-	Citext                = keyedType(CitextOID, lowerCase)
 	Record                = builtin(RecordOID, TupleFamily)
 	Cstring               = builtin(CstringOID, BytesFamily)
 	Any                   = builtin(AnyOID, BytesFamily)

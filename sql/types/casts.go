@@ -11,9 +11,6 @@ import (
 //go:embed pgdata/casts.tsv
 var castData string
 
-//go:embed pgdata/extensions/casts.tsv
-var extensionCasts string
-
 // castEntry is a row of pg_cast.
 type castEntry struct {
 	context    CastContext
@@ -30,13 +27,13 @@ var casts = loadCasts()
 func loadCasts() map[typePair]castEntry {
 	contexts := map[string]CastContext{"i": ImplicitCast, "a": AssignmentCast, "e": ExplicitCast}
 	volatility := make(map[string]byte)
-	for _, r := range pgdata.Rows(procedureData + extensionProcedures) {
+	for _, r := range pgdata.Rows(procedureData) {
 		volatility[r[0]] = r[5][0]
 	}
 	table := make(map[typePair]castEntry)
-	for _, r := range pgdata.Rows(castData + extensionCasts) {
-		entry := castEntry{contexts[r[2]], r[3][0], r[5], mustOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
-		table[typePair{mustOID(r[0]), mustOID(r[1])}] = entry
+	for _, r := range pgdata.Rows(castData) {
+		entry := castEntry{contexts[r[2]], r[3][0], r[5], MustOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
+		table[typePair{MustOID(r[0]), MustOID(r[1])}] = entry
 	}
 	return table
 }

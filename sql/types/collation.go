@@ -275,7 +275,7 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	case t.OID == JSONBOID, t.OID == JSONPathOID:
 	case c.IsLinguistic():
 		u.SortKey = func(s string) string { return c.Rules.Key(u.CollatedText(s)) }
-	case t.OID == CitextOID:
+	case t.IsCaseInsensitive():
 		u.SortKey = lowerCase
 	}
 	return &u
@@ -300,13 +300,13 @@ func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || t.Elem != nil && t.E
 
 // CollatedText returns the text by which a collation orders a string of type t.
 func (t *T) CollatedText(s string) string {
-	switch t.OID {
-	case CitextOID:
+	switch {
+	case t.IsCaseInsensitive():
 		if t.Collation.IsLinguistic() && t.Collation.IsDefault() {
 			return t.Collation.Lower(s)
 		}
 		return lowerCase(s)
-	case BPCharOID:
+	case t.OID == BPCharOID:
 		return trimBPChar(s)
 	}
 	return s
@@ -465,5 +465,5 @@ func (b *Bound) ComparesByCollation() bool {
 		return false
 	}
 	orders := b.Compares != Equal && b.Compares != NotEqual
-	return orders || t.Collation.IsNondeterministic() || t.OID == CitextOID
+	return orders || t.Collation.IsNondeterministic() || t.IsCaseInsensitive()
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/extension/ltree"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -56,8 +55,8 @@ func compareDatums(ctx *Context, t *T, a, b Datum) int {
 	switch {
 	case t.OID == BPCharOID && t.SortKey == nil:
 		return strings.Compare(trimBPChar(a.S), trimBPChar(b.S))
-	case t.OID == LtreeOID:
-		return ltree.Compare(a.S, b.S)
+	case t.Order() != nil:
+		return t.Base.Order.Compare(a.S, b.S)
 	case t.OID == JSONBOID:
 		return compareJSONTexts(ctx, t.Collation, a.S, b.S)
 	case t.Collation.IsLinguistic() && a.S != b.S:
@@ -71,13 +70,13 @@ func compareDatums(ctx *Context, t *T, a, b Datum) int {
 // IsOrderedByBytes reports whether comparing the bytes of two values of the bytes family gives the type's order and
 // equality.
 func (t *T) IsOrderedByBytes() bool {
-	return t.OID != BPCharOID && t.OID != JSONBOID && t.OID != LtreeOID && t.SortKey == nil
+	return t.OID != BPCharOID && t.OID != JSONBOID && t.Order() == nil && t.SortKey == nil
 }
 
 // IsEqualByBytes reports whether two values of the bytes family are equal exactly if their bytes are.
 func (t *T) IsEqualByBytes() bool {
 	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && !t.Collation.IsNondeterministic() ||
-		t.OID == LtreeOID || t.IsOrderedByBytes()
+		t.Order() != nil || t.IsOrderedByBytes()
 }
 
 // IsUnsigned reports whether Datum.I holds a uint64 for this type, and must be compared as one.
@@ -274,9 +273,11 @@ func (t *T) HasEquality() bool { return t.hasOperators(false) }
 func (t *T) HasOrder() bool { return t.hasOperators(true) }
 
 func (t *T) hasOperators(ordered bool) bool {
+	if t.Base != nil {
+		return !t.Base.Unordered
+	}
 	switch t.OID {
-	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID, LqueryOID, LtxtqueryOID,
-		QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
+	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID:
 		return false
 	case XidOID, CidOID, ACLItemOID:
 		return !ordered

@@ -12,12 +12,6 @@ var operatorData string
 //go:embed pgdata/procedures.tsv
 var procedureData string
 
-//go:embed pgdata/extensions/operators.tsv
-var extensionOperators string
-
-//go:embed pgdata/extensions/procedures.tsv
-var extensionProcedures string
-
 // implementation is the Go code for one function in PostgreSQL's source.
 type implementation struct {
 	eval EvalFunc
@@ -48,18 +42,18 @@ var (
 // implementation.
 func registerProcedures() {
 	procedureByOID := make(map[OID]Overload)
-	for _, r := range pgdata.Rows(procedureData + extensionProcedures + supportFunctionData) {
+	for _, r := range pgdata.Rows(procedureData + supportFunctionData) {
 		impl, ok := procedures[r[2]]
 		if !ok {
 			continue
 		}
 		args, ok := typesOf(r[3])
-		ret, known := builtins[mustOID(r[4])]
+		ret, known := builtins[MustOID(r[4])]
 		if !ok || !known {
 			continue
 		}
 		o := Overload{
-			OID: mustOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f",
+			OID: MustOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f",
 			Eval: impl.eval, Bind: impl.bind, Procedure: r[2], Description: r[7],
 		}
 		o.ProcedureOID = o.OID
@@ -70,10 +64,10 @@ func registerProcedures() {
 	for _, o := range procedureByOID {
 		byProcedure[o.Procedure] = append(byProcedure[o.Procedure], o)
 	}
-	for _, r := range pgdata.Rows(operatorData + extensionOperators) {
+	for _, r := range pgdata.Rows(operatorData) {
 		args := make([]*T, 0, 2)
 		for _, s := range r[2:4] {
-			if oid := mustOID(s); oid != 0 {
+			if oid := MustOID(s); oid != 0 {
 				args = append(args, builtins[oid])
 			}
 		}
@@ -81,8 +75,8 @@ func registerProcedures() {
 			if !sameTypes(p.Args, args) {
 				continue
 			}
-			p.ProcedureOID, p.OID, p.Name = p.OID, mustOID(r[0]), r[1]
-			p.Commutator, p.Negator, p.Mergeable, p.Hashable = mustOID(r[6]), mustOID(r[7]), r[8] == "t", r[9] == "t"
+			p.ProcedureOID, p.OID, p.Name = p.OID, MustOID(r[0]), r[1]
+			p.Commutator, p.Negator, p.Mergeable, p.Hashable = MustOID(r[6]), MustOID(r[7]), r[8] == "t", r[9] == "t"
 			p.Compares = Comparison(r[10])
 			RegisterOperator(p.Name, p)
 		}
@@ -107,8 +101,6 @@ func init() {
 	defineJSONPaths()
 	defineTextSearch()
 	defineGeometry()
-	defineCitext()
-	defineTrigrams()
 	defineXML()
 	defineSupportFunctions()
 	registerInputOutput()
@@ -122,7 +114,7 @@ func typesOf(oids string) ([]*T, bool) {
 		for n < len(oids) && oids[n] != ' ' {
 			n++
 		}
-		t, ok := builtins[mustOID(oids[:n])]
+		t, ok := builtins[MustOID(oids[:n])]
 		if !ok {
 			return nil, false
 		}

@@ -34,7 +34,7 @@ const slowNumericBytes = 2 << 10
 // A guard wraps the calls of one bound function, as described at the top of this file. costs has the memory estimate
 // for each argument.
 type guard struct {
-	costs []cost
+	costs []Cost
 	// volatile is set if the call must never be abandoned, because it has side effects.
 	volatile bool
 	// slow is set if an argument is a numeric, for which time grows much faster than size.
@@ -46,7 +46,7 @@ func guardOf(name string, volatility byte, args []*T) *guard {
 	if !slices.ContainsFunc(args, (*T).canBeLarge) || ignoresSize[name] {
 		return nil
 	}
-	g := &guard{costs: make([]cost, len(args)), volatile: volatility == 'v'}
+	g := &guard{costs: make([]Cost, len(args)), volatile: volatility == 'v'}
 	for i, t := range args {
 		g.costs[i] = costOf(name, t)
 		g.slow = g.slow || t.OID == NumericOID

@@ -2,27 +2,27 @@ package types
 
 import "strings"
 
-// A cost estimates the working memory that a function needs for one argument, including its share of the result. It
+// A Cost estimates the working memory that a function needs for one argument, including its share of the result. It
 // need not be exact: TestEachCall in test/sql/builtins reports the calls that use much more than they reserve.
-type cost struct {
-	perByte int64
-	// items and perItem are set for a function that parses a string into a tree or list. items returns an upper bound
-	// on the number of nodes that the string yields, and perItem is the bytes per node. items is nil for other
+type Cost struct {
+	PerByte int64
+	// Items and PerItem are set for a function that parses a string into a tree or list. Items returns an upper bound
+	// on the number of nodes that the string yields, and PerItem is the bytes per node. Items is nil for other
 	// functions.
-	items   func(text string) int
-	perItem int64
+	Items   func(text string) int
+	PerItem int64
 }
 
-func (c cost) of(d Datum) int64 {
-	bytes := c.perByte * d.Size()
-	if c.items != nil {
-		bytes += c.perItem * int64(c.items(d.S))
+func (c Cost) of(d Datum) int64 {
+	bytes := c.PerByte * d.Size()
+	if c.Items != nil {
+		bytes += c.PerItem * int64(c.Items(d.S))
 	}
 	return bytes
 }
 
-// countOf returns a function that counts the occurrences of the given ASCII characters.
-func countOf(marks string) func(string) int {
+// CountOf returns a function that counts the occurrences of the given ASCII characters.
+func CountOf(marks string) func(string) int {
 	return func(text string) (n int) {
 		for i := range len(marks) {
 			n += strings.Count(text, marks[i:i+1])
@@ -31,13 +31,13 @@ func countOf(marks string) func(string) int {
 	}
 }
 
-// jsonCountOf is like countOf for JSON text, and ignores characters within strings unless there are too few to matter.
+// jsonCountOf is like CountOf for JSON text, and ignores characters within strings unless there are too few to matter.
 func jsonCountOf(marks string) func(string) int {
 	var isMark [256]bool
 	for i := range len(marks) {
 		isMark[marks[i]] = true
 	}
-	countAll := countOf(marks)
+	countAll := CountOf(marks)
 	return func(text string) (n int) {
 		const few = 512
 		if all := countAll(text); all < few {
@@ -88,39 +88,47 @@ const levelBytes = 512
 // xmlNodes returns an upper bound on the number of tags and attributes in an XML text. Each tag needs a <, and each
 // attribute needs an equals sign and two quotes.
 func xmlNodes(text string) int {
-	return strings.Count(text, "<") + min(strings.Count(text, "="), countOf(`"'`)(text)/2)
+	return strings.Count(text, "<") + min(strings.Count(text, "="), CountOf(`"'`)(text)/2)
 }
 
 var (
 	// copies is the default cost, which covers a growing buffer and the result.
-	copies   = cost{perByte: 3}
-	jsonTree = cost{perByte: 4, items: jsonCountOf(",[{"), perItem: 256}
-	xmlTree  = cost{perByte: 5, items: xmlNodes, perItem: 384}
+	copies   = Cost{PerByte: 3}
+	jsonTree = Cost{PerByte: 4, Items: jsonCountOf(",[{"), PerItem: 256}
+	xmlTree  = Cost{PerByte: 5, Items: xmlNodes, PerItem: 384}
 	// lexemes is the cost of text search values, which are decoded into one structure per word.
-	lexemes = cost{perByte: 32}
+	lexemes = Cost{PerByte: 32}
 	// queryTree adds the stack for walking a tsquery, in which each operator, a byte 2, can add a level.
-	queryTree = cost{perByte: 32, items: countOf("\x02"), perItem: levelBytes}
-	// shapes is the cost of the values of postgis, and topology that of the graph of their edges.
-	shapes, topology = cost{perByte: 24}, cost{perByte: 96}
-	// shapeText is the cost of reading a geometry from text. A brace counts twice, because GeoJSON makes a map of it.
-	shapeText = cost{perByte: 8, items: countOf(",{{"), perItem: 256}
+	queryTree = Cost{PerByte: 32, Items: CountOf("\x02"), PerItem: levelBytes}
 )
+
+// These are the costs of reading the text of a Boolean query, and that of numbers that are separated by commas.
+var (
+	QueryTextCost  = Cost{PerByte: 64, Items: CountOf("(!"), PerItem: levelBytes / 2}
+	NumberListCost = Cost{PerByte: 3, Items: CountOf(","), PerItem: 64}
+)
+
+// orCopies returns the default cost in place of the zero value.
+func (c Cost) orCopies() Cost {
+	if c.PerByte == 0 && c.Items == nil {
+		return copies
+	}
+	return c
+}
 
 // JSONTreeBytes estimates the memory that ParseJSON takes for a text.
 func JSONTreeBytes(text string) int64 { return jsonTree.of(String(text)) }
 
 // typeCosts are the costs of arguments that most functions decode before they use them.
-var typeCosts = map[OID]cost{
+var typeCosts = map[OID]Cost{
 	JSONOID: jsonTree, JSONBOID: jsonTree, XMLOID: xmlTree, TSVectorOID: lexemes, TSQueryOID: queryTree,
-	JSONPathOID: {perByte: 32}, NumericOID: {perByte: 8}, ByteaOID: {perByte: 5}, PathOID: {perByte: 8},
-	PolygonOID: {perByte: 8}, PgSnapshotOID: {perByte: 16}, TxidSnapshotOID: {perByte: 16},
-	HstoreOID: {perByte: 32}, LtreeOID: {perByte: 16}, LqueryOID: {perByte: 64}, LtxtqueryOID: {perByte: 64},
-	QueryIntOID: {perByte: 64}, GeometryOID: shapes, GeographyOID: shapes,
+	JSONPathOID: {PerByte: 32}, NumericOID: {PerByte: 8}, ByteaOID: {PerByte: 5}, PathOID: {PerByte: 8},
+	PolygonOID: {PerByte: 8}, PgSnapshotOID: {PerByte: 16}, TxidSnapshotOID: {PerByte: 16},
 }
 
 // functionCosts overrides typeCosts for all arguments of a function. An operator or cast is listed under the name of
 // its function, and a name that ends in _* matches every function with that prefix.
-var functionCosts = byName(map[string]cost{
+var functionCosts = byName(map[string]Cost{
 	// These functions need no estimate. They either return a number or a part of an argument, or call Context.Reserve
 	// for their result themselves.
 	`length char_length character_length textlen bit_length ascii substring substr left right position strpos
@@ -130,19 +138,11 @@ var functionCosts = byName(map[string]cost{
 	array_fill array_position arraycontains arraycontained arrayoverlap array_eq array_ne unnest
 	jsonb_eq jsonb_ne jsonb_lt jsonb_le jsonb_gt jsonb_ge jsonb_cmp jsonb_contains jsonb_contained jsonb_exists
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
-	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat
-	fetchval exist defined nlevel ltree_isparent ltree_risparent`: {},
-	`st_srid st_geometrytype geometrytype geometry_overlaps geometry_contains geometry_within`: {},
-	`st_linefromencodedpolyline`: {perByte: 64},
-	`st_* _st_*`:                 shapes,
-	`geometry(bytea) geography(bytea) geomfromewkb`:                                       shapes,
-	`geometry geometry(text) st_geomfromgeojson st_geomfromewkt geomfromewkt st_wkttosql`: shapeText,
-	`st_intersection st_difference st_symdifference st_buffer st_makevalid st_node
-	st_split st_polygonize st_buildarea st_reduceprecision st_dumppoints st_symmetricdifference`: topology,
+	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat`: {},
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
-	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
-	`lower upper reverse string_agg xmlagg concat concat_ws overlay`: {perByte: 2},
+	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {PerByte: 1},
+	`lower upper reverse string_agg xmlagg concat concat_ws overlay`: {PerByte: 2},
 	// These copy a JSON value without parsing it.
 	`json_object_field json_object_field_text json_array_element json_array_element_text json_extract_path
 	json_extract_path_text json_out jsonb_out json_send jsonb_send format`: copies,
@@ -150,10 +150,10 @@ var functionCosts = byName(map[string]cost{
 	`to_json to_jsonb row_to_json array_to_json json_build_* jsonb_build_* json_object jsonb_object encode
 	quote_literal quote_nullable xmlelement xmlforest
 	json_agg jsonb_agg json_object_agg jsonb_object_agg json_agg_* jsonb_agg_* json_object_agg_* jsonb_object_agg_*
-	sql_json_arrayagg sql_json_objectagg`: {perByte: 6, items: jsonDepth, perItem: levelBytes},
-	`normalize is_normalized show_trgm`:                                            {perByte: 16},
+	sql_json_arrayagg sql_json_objectagg`: {PerByte: 6, Items: jsonDepth, PerItem: levelBytes},
+	`normalize is_normalized`: {PerByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
-	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {perByte: 128},
+	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {PerByte: 128},
 	`mysql_json_*`:                    jsonTree,
 	`xml texttoxml xmlparse xml_is_*`: xmlTree,
 })
@@ -177,7 +177,7 @@ func byName[V any](lists map[string]V) map[string]V {
 }
 
 // costOf returns the cost of an argument of type t for a function.
-func costOf(function string, t *T) cost {
+func costOf(function string, t *T) Cost {
 	if c, ok := functionCosts[function]; ok {
 		return c
 	}
@@ -188,58 +188,58 @@ func costOf(function string, t *T) cost {
 			}
 		}
 	}
-	if c, ok := typeCosts[t.OID]; ok {
-		return c
+	if t.Base != nil {
+		return t.Base.ArgumentCost.orCopies()
 	}
-	return copies
+	return typeCosts[t.OID].orCopies()
 }
 
 // inputCost returns the cost of reading the text form of a type.
-func inputCost(t *T) cost {
+func inputCost(t *T) Cost {
+	if t.Base != nil {
+		return t.Base.InputCost.orCopies()
+	}
 	switch t.OID {
 	case ByteaOID:
-		return cost{perByte: 2}
+		return Cost{PerByte: 2}
 	case JSONOID:
-		return cost{perByte: 2, items: jsonDepth, perItem: levelBytes}
+		return Cost{PerByte: 2, Items: jsonDepth, PerItem: levelBytes}
 	case JSONBOID:
 		const memberBytes = 48
 		members := jsonCountOf(":")
 		items := func(text string) int { return members(text) + jsonDepth(text)*levelBytes/memberBytes }
-		return cost{perByte: 3, items: items, perItem: memberBytes}
+		return Cost{PerByte: 3, Items: items, PerItem: memberBytes}
 	case XMLOID:
 		return xmlTree
-	case TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID, QueryIntOID:
-		return cost{perByte: 64, items: countOf("(!"), perItem: levelBytes / 2}
-	case GeometryOID, GeographyOID:
-		return shapeText
-	case HstoreOID:
-		return cost{perByte: 6, items: countOf(">"), perItem: 128}
+	case TSVectorOID, TSQueryOID:
+		return QueryTextCost
 	case Int2VectorOID, OIDVectorOID:
-		return cost{perByte: DatumBytes}
-	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID, HalfvecOID, SparsevecOID, CubeOID:
-		return cost{perByte: 3, items: countOf(","), perItem: 64}
+		return Cost{PerByte: DatumBytes}
+	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID:
+		return NumberListCost
 	}
 	switch t.Family {
 	case ArrayFamily:
-		return cost{perByte: 2, items: countOf(",;:"), perItem: DatumBytes}
+		return Cost{PerByte: 2, Items: CountOf(",;:"), PerItem: DatumBytes}
 	case MultirangeFamily:
-		return cost{perByte: 3, items: countOf(","), perItem: 128}
+		return Cost{PerByte: 3, Items: CountOf(","), PerItem: 128}
 	}
 	return copies
 }
 
 // receiveCost returns the cost of parsing the binary form of a type. It does not cover the elements of arrays and
 // multiranges, because their parsers reserve that memory themselves.
-func receiveCost(t *T) cost {
+func receiveCost(t *T) Cost {
 	c := copies
-	switch t.OID {
-	case JSONOID, JSONBOID, XMLOID, TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID:
-		c = inputCost(t)
-	case GeometryOID, GeographyOID:
-		c = shapes
-	case BitOID, VarbitOID, HstoreOID:
-		c.perByte *= 8
+	if t.Base != nil {
+		c = t.Base.ReceiveCost.orCopies()
 	}
-	c.perByte += 2
+	switch t.OID {
+	case JSONOID, JSONBOID, XMLOID, TSVectorOID, TSQueryOID:
+		c = inputCost(t)
+	case BitOID, VarbitOID:
+		c.PerByte *= 8
+	}
+	c.PerByte += 2
 	return c
 }

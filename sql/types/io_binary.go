@@ -41,7 +41,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 			return order.AppendUint64(b, 0x7ff8<<48), nil
 		}
 		return order.AppendUint64(b, uint64(d.I)), nil
-	case JSONBOID, JSONPathOID, LtreeOID, LqueryOID, LtxtqueryOID:
+	case JSONBOID, JSONPathOID:
 		return append(append(b, 1), d.S...), nil
 	case CharTypeOID:
 		if d.S == "" {
@@ -52,14 +52,14 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		return appendBitsBinary(b, d.S), nil
 	case InetOID, CidrOID:
 		return appendNetworkBinary(b, t, d), nil
-	case ACLItemOID, QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
+	case ACLItemOID:
 		return nil, noBinary(t, "output")
+	}
+	if t.Base != nil {
+		return t.Base.appendBinary(b, t, d)
 	}
 	switch t.Family {
 	case IntFamily:
-		if t.IsProductNumber() {
-			return nil, noBinary(t, "output")
-		}
 		if t.IsEnum() {
 			return appendEnum(b, t, d.I), nil
 		}
@@ -237,7 +237,7 @@ func ParseBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	// Pass a copy of b. If the statement is canceled, parsing may continue in the background (see guard.go) while the
 	// caller reuses b.
 	parse := func(ctx *Context, a []Datum) (Datum, error) { return receive(ctx, t, []byte(a[0].S)) }
-	d, _, err := runGuarded(ctx, &guard{costs: []cost{receiveCost(t)}}, int64(len(b)),
+	d, _, err := runGuarded(ctx, &guard{costs: []Cost{receiveCost(t)}}, int64(len(b)),
 		[]Datum{String(string(b))}, parse)
 	return d, err
 }
@@ -333,25 +333,22 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		return String(shape), err
 	case PgSnapshotOID, TxidSnapshotOID:
 		return parseSnapshotBinary(b)
-	case VectorOID, HalfvecOID, SparsevecOID:
-		s, err := t.VectorKind().Receive(string(b))
-		return String(s), err
-	case TSVectorOID, TSQueryOID, HstoreOID, CubeOID, LtreeOID, LqueryOID, LtxtqueryOID:
-		d, err := receiveStructure(t, string(b))
+	case TSVectorOID:
+		return parseTSVectorBinary(b)
+	case TSQueryOID:
+		q, err := textsearch.ReadQuery(string(b))
 		if err != nil {
 			return DNull, err
 		}
-		return d, validText(AppendText(nil, ctx, t, d)) // This checks the strings within it.
-	case GeometryOID, GeographyOID:
-		return receiveSpatial(ctx, t, b)
-	case ACLItemOID, QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
+		return TSQueryOf(q), validText([]byte(q.String())) // This checks its words.
+	case ACLItemOID:
 		return DNull, noBinary(t, "input")
+	}
+	if t.Base != nil {
+		return t.Base.parseBinary(ctx, t, b)
 	}
 	switch t.Family {
 	case IntFamily:
-		if t.IsProductNumber() {
-			return DNull, noBinary(t, "input")
-		}
 		if t.IsEnum() {
 			return parseEnum(t, string(b))
 		}
@@ -386,17 +383,17 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	return parseBase(ctx, t, string(b))
 }
 
-// receiveStructure reads a value whose binary form may mix numbers and strings.
-func receiveStructure(t *T, b string) (Datum, error) {
-	switch t.OID {
-	case TSVectorOID:
-		v, err := textsearch.ReadVector(b)
-		return TSVectorOf(v), err
-	case TSQueryOID:
-		q, err := textsearch.ReadQuery(b)
-		return TSQueryOf(q), err
+func parseTSVectorBinary(b []byte) (Datum, error) {
+	v, err := textsearch.ReadVector(string(b))
+	if err != nil {
+		return DNull, err
 	}
-	return receiveMemberType(t, b)
+	for _, lexeme := range v {
+		if err := validText([]byte(lexeme.Word)); err != nil {
+			return DNull, err
+		}
+	}
+	return TSVectorOf(v), nil
 }
 
 // acceptsInput reports whether a client may supply values of t in binary form.

@@ -148,7 +148,7 @@ func textVolatility(t *T) (input, output byte) {
 	if t.IsEnum() {
 		return 's', 's'
 	}
-	if t.IsProductNumber() { // The input depends on WeakProductNumbers.
+	if t.Base != nil && t.Base.InputSetting != "" {
 		return 's', 'i'
 	}
 	return 'i', 'i'

@@ -32,17 +32,20 @@ func ParseClientBinary(ctx *Context, t *T, b []byte) (_ Datum, err error) {
 // is the Encode or Decode method of that encoding, and recodeBinary returns its errors. A malformed value is left for
 // ParseBinary to report. The result may be the argument b.
 func recodeBinary(t *T, b []byte, convert func([]byte) ([]byte, error)) ([]byte, error) {
-	r := recoder{rest: b, convert: convert}
+	r, form := recoder{rest: b, convert: convert}, NoBinary
+	if t.Base != nil {
+		form = t.Base.Binary
+	}
 	switch {
-	case t.Category == 'S' || t.IsEnum():
+	case t.Category == 'S', t.IsEnum(), form == BinaryText:
 		return convert(b)
 	case t.OID == JSONOID, t.OID == XMLOID, t.OID == UnknownOID, t.OID == CstringOID, t.OID == RefcursorOID:
 		return convert(b)
-	case t.OID == JSONBOID, t.OID == JSONPathOID, t.OID == LtreeOID, t.OID == LqueryOID, t.OID == LtxtqueryOID:
+	case t.OID == JSONBOID, t.OID == JSONPathOID, form == BinaryVersionedText:
 		return convert(b) // The version byte before the text passes for ASCII.
 	case t.OID == TSVectorOID, t.OID == TSQueryOID:
 		return nil, pgerror.Unsupported("the binary format of " + t.SQLName + " with a client encoding other than UTF8")
-	case t.OID == HstoreOID:
+	case form == BinaryTextList:
 		r.number()
 		r.values(Text)
 	case t.Family == ArrayFamily && t.Elem != nil:

@@ -6,8 +6,6 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/extension/hstore"
-	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 	"github.com/cairndb/cairn/sql/types/xml"
 )
@@ -22,7 +20,7 @@ func parseFor(ctx *Context, t *T, text string, explicit bool) (Datum, error) {
 		return parseAndCoerce(ctx, t, text, explicit)
 	}
 	parse := func(ctx *Context, a []Datum) (Datum, error) { return parseAndCoerce(ctx, t, a[0].S, explicit) }
-	d, _, err := runGuarded(ctx, &guard{costs: []cost{inputCost(t)}}, int64(len(text)), []Datum{String(text)}, parse)
+	d, _, err := runGuarded(ctx, &guard{costs: []Cost{inputCost(t)}}, int64(len(text)), []Datum{String(text)}, parse)
 	return d, err
 }
 
@@ -40,7 +38,7 @@ func parseAndCoerce(ctx *Context, t *T, text string, explicit bool) (Datum, erro
 // parseBase reads a value without coercing it to the modifiers.
 func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
-	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, CitextOID:
+	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID:
 		return String(text), nil
 	case ACLItemOID:
 		return parseACLItem(ctx, text)
@@ -102,11 +100,6 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseMoney(text)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return parseSnapshot(text)
-	case VectorOID, HalfvecOID, SparsevecOID:
-		s, err := t.VectorKind().Parse(text)
-		return String(s), err
-	case HstoreOID, LtreeOID, LqueryOID, LtxtqueryOID, QueryIntOID, CubeOID:
-		return parseMemberType(t, text)
 	case TSVectorOID:
 		v, err := textsearch.ParseVector(text)
 		if err != nil {
@@ -117,8 +110,6 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return ParseTSQuery(ctx, nil, textsearch.OperatorSyntax, text)
 	case PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
 		return parseShape(t, text)
-	case GeometryOID, GeographyOID, Box2DOID, Box3DOID, SpheroidOID:
-		return parseSpatial(ctx, t, text)
 	case VoidOID:
 		return Datum{}, nil
 	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID,
@@ -128,8 +119,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch {
 	case t.IsEnum():
 		return parseEnum(t, text)
-	case t.IsProductNumber():
-		return parseProductNumber(ctx, t, text)
+	case t.Base != nil:
+		return t.Base.parse(ctx, t, text)
 	case t.IsPseudo(), t.isInternal():
 		return DNull, refuseInput(t)
 	case t.Family == ArrayFamily:
@@ -210,16 +201,6 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return appendShape(b, ctx, t, d.S)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return appendSnapshot(b, d.Snapshot())
-	case VectorOID, HalfvecOID, SparsevecOID:
-		return t.VectorKind().AppendText(b, d.S, appendVectorElement)
-	case HstoreOID:
-		return hstore.Decode(d.S).AppendText(b)
-	case CubeOID:
-		return appendCube(b, ctx, d)
-	case GeometryOID, GeographyOID:
-		return spatial.AppendHex(b, d.S)
-	case Box2DOID, Box3DOID:
-		return spatial.AppendBox(b, d.S)
 	case TSVectorOID:
 		return append(b, d.TSVector().String()...)
 	case TSQueryOID:
@@ -230,11 +211,11 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		RegcollationOID, RegconfigOID, RegdictionaryOID:
 		return appendReg(b, ctx, t, d)
 	}
+	if t.Base != nil && t.Base.Output != nil {
+		return t.Base.Output(b, ctx, d)
+	}
 	switch t.Family {
 	case IntFamily:
-		if t.IsProductNumber() {
-			return appendProductNumber(b, t, d)
-		}
 		return appendEnum(b, t, d.I)
 	case ArrayFamily:
 		return appendArray(b, ctx, d.Array())
@@ -254,10 +235,11 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 func (t *T) keepsText() bool {
 	switch t.OID {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
-		GeometryOID, GeographyOID, Box2DOID, Box3DOID,
-		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
-		TidOID, HstoreOID, CubeOID, HalfvecOID, SparsevecOID:
+		PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID, TidOID:
 		return false
+	}
+	if t.Base != nil {
+		return t.Base.Output == nil
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily
 }

@@ -48,7 +48,7 @@ func assignmentBytes(target Datum, path []Datum, value Datum) int64 {
 	bytes := jsonTree.of(target) + jsonTree.of(value)
 	for _, p := range path {
 		if at, err := strconv.ParseInt(p.S, 10, 32); err == nil && at > 0 && at < maxAssignedItem {
-			bytes += at * jsonTree.perItem
+			bytes += at * jsonTree.PerItem
 		}
 	}
 	return bytes

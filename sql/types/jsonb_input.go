@@ -50,7 +50,7 @@ func (w *jsonbWriter) value(v *JSONValue) (err error) {
 	}
 	if longer := len(w.out) - before - len(v.Raw); longer > 0 {
 		w.expansion += int64(longer)
-		if err := w.ctx.Reserve(copies.perByte * w.expansion); err != nil {
+		if err := w.ctx.Reserve(copies.PerByte * w.expansion); err != nil {
 			return err
 		}
 	}

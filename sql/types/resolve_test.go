@@ -134,8 +134,9 @@ func TestHashAgreesWithCompare(t *testing.T) {
 		{Numeric, "12345678901234567890123000", "12345678901234567890123e3"},
 		{Numeric, "100000000000000000000", "1e20"}, {Float8, "0", "-0"}, {Float8, "nan", "NaN"},
 		{Interval, "1 mon", "30 days"}, {BPChar, "a", "a  "}, {JSONB, `{"a": 1.0}`, `{"a": 1.00}`},
-		{ArrayTypeOf(Numeric), "{1,2.0}", "{1.0,2}"}, {Numeric, "-1.50", "-1.5"}, {Citext, "Äb", "äB"},
-		{VectorTypes[0], "[0,1]", "[-0,1.0]"}, {TSVector, "'b' 'a':1", "a:1 b"},
+		{ArrayTypeOf(Numeric), "{1,2.0}", "{1.0,2}"}, {Numeric, "-1.50", "-1.5"},
+		{NewBaseType(BaseType{OID: 16000, Name: "folded", CaseInsensitive: true}), "Äb", "äB"},
+		{TSVector, "'b' 'a':1", "a:1 b"},
 	} {
 		a, err := Parse(nil, c.t, c.a)
 		if err != nil {

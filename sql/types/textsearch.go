@@ -22,8 +22,8 @@ func (d Datum) TSVector() textsearch.Vector { return textsearch.DecodeVector(d.S
 // TSQuery returns the value of a tsquery datum that is not NULL.
 func (d Datum) TSQuery() textsearch.Query { return textsearch.DecodeQuery(d.S) }
 
-// notice sends a NOTICE to the client, unless the message is empty.
-func (c *Context) notice(message string) {
+// Notice sends a NOTICE to the client, unless the message is empty.
+func (c *Context) Notice(message string) {
 	if message != "" && c != nil && c.session != nil {
 		c.background.unlessAbandoned(func() { c.session.Notice("NOTICE", pgerror.SuccessfulCompletion, message) })
 	}
@@ -35,14 +35,14 @@ func ParseTSQuery(ctx *Context, c *textsearch.Configuration, syntax textsearch.S
 	if err != nil {
 		return DNull, err
 	}
-	ctx.notice(notice)
+	ctx.Notice(notice)
 	return TSQueryOf(q), nil
 }
 
 // DocumentVector returns a document as a tsvector.
 func DocumentVector(ctx *Context, d *textsearch.Document) (Datum, error) {
 	if d.TooLong {
-		ctx.notice("word is too long to be indexed")
+		ctx.Notice("word is too long to be indexed")
 	}
 	v, err := d.Vector()
 	if err != nil {

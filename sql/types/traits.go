@@ -55,6 +55,8 @@ const (
 	ExpiryCutoff
 	// KeyToTID computes the ctid of a row from its primary key.
 	KeyToTID
+	// TimedSample is a method of TABLESAMPLE whose argument limits the milliseconds instead of the rows.
+	TimedSample
 )
 
 // Traits is a set of properties of a function.
@@ -111,29 +113,33 @@ const (
 // Has reports whether the function has at least one of the traits.
 func (o *Overload) Has(traits Traits) bool { return o.Traits&traits != 0 }
 
-// A declaration gives a meaning and traits to the functions in a list, which is separated by white space. An item is
+// A Declaration gives a meaning and traits to the functions in a list, which is separated by white space. An item is
 //
 //   - the name in PostgreSQL's source of the function behind an operator, such as int4pl;
 //   - a signature, such as length(text); or
 //   - the name of a function, which stands for all its overloads, but never for an operator.
 //
-// The item for a member of an extension begins with the name of that extension and a period.
-type declaration struct {
-	meaning   Meaning
-	traits    Traits
-	functions string
+// The Declaration of an Extension applies only to its members, and the others only to the functions of pg_catalog.
+type Declaration struct {
+	Meaning   Meaning
+	Traits    Traits
+	Functions string
 }
 
-var declared = func() map[string]declaration {
-	byItem := map[string]declaration{}
-	for _, d := range declarations {
-		for item := range strings.FieldsSeq(d.functions) {
-			earlier := byItem[item]
-			byItem[item] = declaration{meaning: cmp.Or(d.meaning, earlier.meaning), traits: d.traits | earlier.traits}
+// declared has the declarations by item. The item for a member begins with the name of its extension and a period.
+var declared = addDeclared(map[string]Declaration{}, "", declarations)
+
+func addDeclared(byItem map[string]Declaration, prefix string, list []Declaration) map[string]Declaration {
+	for _, d := range list {
+		for item := range strings.FieldsSeq(d.Functions) {
+			earlier := byItem[prefix+item]
+			byItem[prefix+item] = Declaration{
+				Meaning: cmp.Or(d.Meaning, earlier.Meaning), Traits: d.Traits | earlier.Traits,
+			}
 		}
 	}
 	return byItem
-}()
+}
 
 // declarationItems returns the items that stand for o in a declaration.
 func (o *Overload) declarationItems() []string {
@@ -155,7 +161,7 @@ func (o *Overload) declarationItems() []string {
 func (o *Overload) addDeclarations() {
 	for _, item := range o.declarationItems() {
 		d := declared[item]
-		o.Meaning, o.Traits = cmp.Or(o.Meaning, d.meaning), o.Traits|d.traits
+		o.Meaning, o.Traits = cmp.Or(o.Meaning, d.Meaning), o.Traits|d.Traits
 	}
 }
 

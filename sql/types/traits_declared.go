@@ -2,7 +2,7 @@ package types
 
 // declarations has the meanings and traits of the functions that come from PostgreSQL's catalogs, which do not say
 // these things. Other functions are registered with theirs.
-var declarations = []declaration{
+var declarations = []Declaration{
 	{Add, Overflows, ofNumbers("pl") + "numeric_add"},
 	{Subtract, Overflows, ofNumbers("mi") + "numeric_sub"},
 	{Multiply, Overflows, ofNumbers("mul") + "numeric_mul"},
@@ -30,38 +30,33 @@ var declarations = []declaration{
 		multirange_contains_multirange multirange_contained_by_multirange multirange_contained_by_range
 		range_contains_multirange range_contained_by_multirange range_overlaps_multirange elem_contained_by_multirange
 		poly_overlap poly_contain poly_contained circle_overlap circle_contain circle_contained circle_contain_pt
-		pt_contained_circle cube.cube_overlap cube.cube_contains cube.cube_contained hstore.hs_concat
+		pt_contained_circle
 		box_overlap box_contain box_contained box_contain_pt on_pb poly_contain_pt pt_contained_poly
-		hstore.fetchval hstore.hs_contains hstore.hs_contained ltree.ltree_isparent ltree.ltree_risparent
 		unnest generate_series(int4,int4) generate_series(int8,int8)`},
 	{0, Total | CastsToText, "textanycat anytextcat"},
 	{0, CastsToText, "quote_literal quote_nullable"},
-	{0, FillsRows, `json_populate_record json_populate_recordset jsonb_populate_record jsonb_populate_recordset
-		hstore.populate_record`},
+	{0, FillsRows, `json_populate_record json_populate_recordset jsonb_populate_record jsonb_populate_recordset`},
 	{ByteLength, Total, "octet_length(text) octet_length(bytea)"},
 	{IntegerSeries, 0, `generate_series(int4,int4) generate_series(int4,int4,int4) generate_series(int8,int8)
 		generate_series(int8,int8,int8)`},
 
 	{LikeMatch, SearchesLike | ChecksSecondArgument, "textlike namelike"},
 	{0, SearchesLike | ChecksSecondArgument, "textnlike namenlike"},
-	{ILikeMatch, SearchesILike | ChecksSecondArgument, "texticlike nameiclike citext.texticlike"},
-	{0, SearchesILike | ChecksSecondArgument, "texticnlike nameicnlike citext.texticnlike"},
+	{ILikeMatch, SearchesILike | ChecksSecondArgument, "texticlike nameiclike"},
+	{0, SearchesILike | ChecksSecondArgument, "texticnlike nameicnlike"},
 	{RegexpMatch, SearchesRegexp, "textregexeq nameregexeq"},
 	{0, SearchesRegexp, `textregexne nameregexne texticregexeq texticregexne nameicregexeq nameicregexne
 		regexp_count regexp_instr regexp_like regexp_match regexp_matches regexp_replace regexp_split_to_array
-		regexp_split_to_table regexp_substr substring(text,text) substring(text,text,text)
-		citext.texticregexeq citext.texticregexne citext.regexp_match citext.regexp_matches citext.regexp_replace
-		citext.regexp_split_to_array citext.regexp_split_to_table`},
+		regexp_split_to_table regexp_substr substring(text,text) substring(text,text,text)`},
 	{StartsWith, SearchesSubstring | Total, "text_starts_with"},
-	{0, SearchesSubstring, `strpos position(text,text) replace split_part string_to_array string_to_table
-		citext.strpos citext.replace citext.split_part`},
+	{0, SearchesSubstring, `strpos position(text,text) replace split_part string_to_array string_to_table`},
 
 	{Count, Total | IgnoresOrder | ZeroWithoutRows, "count"},
 	{0, ZeroWithoutRows, "regr_count"},
 	{Sum, Overflows | IgnoresOrder, "sum"},
 	{Average, Overflows | IgnoresOrder, "avg"},
-	{Min, Total | IgnoresOrder | Combines, "min citext.min"},
-	{Max, Total | IgnoresOrder | Combines, "max citext.max"},
+	{Min, Total | IgnoresOrder | Combines, "min"},
+	{Max, Total | IgnoresOrder | Combines, "max"},
 	{0, Total | IgnoresOrder | Combines, "bool_and bool_or every"},
 	{0, Combines, "bit_and bit_or"},
 	{0, Total | KeepsRows, "array_agg(anynonarray) string_agg json_agg jsonb_agg"},
@@ -75,15 +70,13 @@ var declarations = []declaration{
 		age(timestamp) age(timestamptz) date time timetz timestamp timestamptz
 		timestamptz_pl_interval timestamptz_mi_interval interval_pl_timestamptz`},
 	{0, UsesPrivileges, "nextval currval setval lastval lo_get set_config"},
-	{0, ChangesSettings, "set_config pg_trgm.set_limit"},
+	{0, ChangesSettings, "set_config"},
 	{NextValue, 0, "nextval"},
 	{0, RetrySafe | Stateless | ShowsClock, "clock_timestamp timeofday"},
-	{0, RetrySafe | Stateless, `random gen_random_uuid pgcrypto.gen_random_uuid pgcrypto.gen_random_bytes
-		uuid-ossp.uuid_generate_v1 uuid-ossp.uuid_generate_v1mc uuid-ossp.uuid_generate_v4`},
+	{0, RetrySafe | Stateless, `random gen_random_uuid`},
 
 	// These have no effect.
-	{0, RetrySafe, `current_query currval lastval pg_sequence_last_value uuidv4 uuidv7 pgcrypto.gen_salt
-		pgcrypto.pgp_pub_encrypt pgcrypto.pgp_pub_encrypt_bytea pgcrypto.pgp_sym_encrypt pgcrypto.pgp_sym_encrypt_bytea
+	{0, RetrySafe, `current_query currval lastval pg_sequence_last_value uuidv4 uuidv7
 		pg_sleep pg_sleep_for pg_sleep_until
 		brin_desummarize_range brin_summarize_new_values brin_summarize_range gin_clean_pending_list
 		pg_blocking_pids pg_safe_snapshot_blocking_pids pg_lock_status pg_prepared_xact pg_notification_queue_usage
@@ -93,7 +86,6 @@ var declarations = []declaration{
 		pg_total_relation_size pg_is_in_recovery pg_is_wal_replay_paused pg_last_wal_receive_lsn pg_last_wal_replay_lsn
 		pg_last_xact_replay_timestamp pg_current_wal_lsn pg_current_wal_insert_lsn pg_current_wal_flush_lsn
 		suppress_redundant_updates_trigger tsvector_update_trigger tsvector_update_trigger_column
-		tsm_system_rows.system_rows tsm_system_time.system_time
 		pg_collation_actual_version pg_database_collation_actual_version
 		pg_ls_archive_statusdir pg_ls_tmpdir pg_ls_waldir pg_restore_attribute_stats`},
 	// These run other functions or queries, which are judged by themselves.
@@ -101,8 +93,8 @@ var declarations = []declaration{
 	// These only write in the transaction.
 	{0, RetrySafe, "lo_creat lo_create lo_from_bytea lo_get lo_put lo_unlink pg_restore_relation_stats"},
 	// These change a part of the session that a retry rewinds.
-	{0, RetrySafe, `nextval tablefunc.normal_rand setseed set_config pg_trgm.set_limit pg_notify
-		random_normal array_sample array_shuffle isn.isn_weak
+	{0, RetrySafe, `nextval setseed set_config pg_notify
+		random_normal array_sample array_shuffle
 		lo_open lo_close lo_lseek lo_lseek64 lo_tell lo_tell64 lo_truncate lo_truncate64 loread lowrite
 		pg_advisory_lock pg_advisory_lock_shared pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_try_advisory_lock
 		pg_try_advisory_lock_shared pg_try_advisory_xact_lock pg_try_advisory_xact_lock_shared`},

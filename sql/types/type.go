@@ -74,8 +74,10 @@ type T struct {
 	// it comes from a COLLATE clause in the expression rather than from a column.
 	Collation         *Collation
 	ExplicitCollation bool
-	// LabelKeys is set if an ltree is encoded in keys as ltree.Key. See catalog.IndexColumn.LabelKeys.
-	LabelKeys bool
+	// Base is set for a type of an extension, but not for its array type.
+	Base *BaseType
+	// OrderedKeys is set if a value is encoded in keys by Order.Key. See catalog.IndexColumn.OrderedKeys.
+	OrderedKeys bool
 	// Dialect is the type that the value has in another dialect, such as MySQL's ENUM, or nil. It passes with a column
 	// through subqueries, CTEs and views, and affects only how that dialect binds expressions. Equal ignores it.
 	Dialect fmt.Stringer

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/extension/spatial"
 )
 
 // The bits of an interval's field mask, as the grammar produces them from PostgreSQL's datetime field numbers.
@@ -35,7 +34,7 @@ func FromName(names []string, modifiers []string, arrayDepth int) (*T, error) {
 	if !ok {
 		if len(names) == 1 || names[0] == "pg_catalog" {
 			for _, f := range typeEntries {
-				if f.name == name && !f.oid.IsOfExtension() {
+				if f.name == name {
 					return nil, pgerror.Unsupported("type " + name)
 				}
 			}
@@ -64,18 +63,27 @@ func typmodIn(t *T, words []string) (int32, error) {
 	if t.Family == ArrayFamily && t.Elem != nil {
 		t = t.Elem
 	}
-	if t.IsSpatial() {
-		return spatialTypmod(t, words)
+	if t.Base != nil && t.Base.Modifier != nil {
+		return t.Base.Modifier.Input(t, words)
 	}
+	numbers, err := ModifierNumbers(words)
+	if err != nil {
+		return 0, err
+	}
+	return typmodOfNumbers(t, numbers)
+}
+
+// ModifierNumbers parses the modifiers of a type as integers. The error is 22P02 or 22003.
+func ModifierNumbers(words []string) ([]int32, error) {
 	numbers := make([]int32, len(words))
 	for i, word := range words {
 		n, err := parseInteger(Int4, word)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		numbers[i] = int32(n.I)
 	}
-	return typmodOfNumbers(t, numbers)
+	return numbers, nil
 }
 
 func typmodOfNumbers(t *T, m []int32) (int32, error) {
@@ -105,16 +113,6 @@ func typmodOfNumbers(t *T, m []int32) (int32, error) {
 			return bad("length for type %s must be at least 1", t.Name)
 		case m[0] > maxBits:
 			return bad("length for type %s cannot exceed %d", t.Name, maxBits)
-		}
-		return m[0], nil
-	case VectorOID, HalfvecOID, SparsevecOID:
-		switch {
-		case len(m) != 1:
-			return bad("invalid type modifier")
-		case m[0] < 1:
-			return bad("dimensions for type %s must be at least 1", t.Name)
-		case int(m[0]) > t.VectorKind().MaxDimensions():
-			return bad("dimensions for type %s cannot exceed %d", t.Name, t.VectorKind().MaxDimensions())
 		}
 		return m[0], nil
 	case NumericOID:
@@ -166,19 +164,21 @@ func precisionIn(t *T, precision int32) (int32, error) {
 }
 
 // typmodText is the type's typmodout function.
-func typmodText(oid OID, typmod int32) string {
-	switch oid {
+func typmodText(t *T) string {
+	typmod := t.Typmod
+	switch t.OID {
 	case VarcharOID, BPCharOID:
 		return "(" + strconv.Itoa(int(typmod)-4) + ")"
 	case NumericOID:
 		precision, scale := numericModifiers(typmod)
 		return "(" + strconv.FormatInt(precision, 10) + "," + strconv.FormatInt(scale, 10) + ")"
-	case TimeOID, TimeTZOID, TimestampOID, TimestampTZOID, BitOID, VarbitOID, VectorOID, HalfvecOID, SparsevecOID:
+	case TimeOID, TimeTZOID, TimestampOID, TimestampTZOID, BitOID, VarbitOID:
 		return "(" + strconv.Itoa(int(typmod)) + ")"
 	case IntervalOID:
 		return intervalFieldsText(typmod)
-	case GeometryOID, GeographyOID:
-		return spatial.ModifierOf(typmod).String()
+	}
+	if t.Base != nil && t.Base.Modifier != nil {
+		return t.Base.Modifier.Output(typmod)
 	}
 	return ""
 }
@@ -211,6 +211,9 @@ func intervalFieldsText(typmod int32) string {
 // typmodCoercion returns the function that coerces a value to t's modifier, or nil if none is needed. Explicit casts
 // truncate strings silently.
 func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
+	if t.Base != nil && t.Base.Modifier != nil {
+		return func(_ *Context, d Datum) (Datum, error) { return t.Base.Modifier.Coerce(t, d) }
+	}
 	switch t.OID {
 	case VarcharOID:
 		return lengthCoercion(t.Typmod, false, explicit)
@@ -220,12 +223,8 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 		return bitCoercion(int(t.Typmod), explicit)
 	case VarbitOID:
 		return varbitCoercion(int(t.Typmod), explicit)
-	case VectorOID, HalfvecOID, SparsevecOID:
-		return vectorCoercion(t)
 	case NumericOID:
 		return numericCoercion(t.Typmod)
-	case GeometryOID, GeographyOID:
-		return spatialCoercion(t.Typmod)
 	case TimeOID:
 		return func(_ *Context, d Datum) (Datum, error) { return Int(roundMicros(d.I, t.Typmod)), nil }
 	case TimeTZOID:

@@ -14,9 +14,6 @@ import (
 //go:embed pgdata/types.tsv
 var typeData string
 
-//go:embed pgdata/extensions/types.tsv
-var extensionTypes string
-
 // typeEntry is a row of pgdata/types.tsv.
 type typeEntry struct {
 	oid            OID
@@ -35,8 +32,8 @@ var (
 	typeOrder   []*T
 )
 
-// mustOID parses an OID in the embedded tables. It panics on malformed input, because the tables are generated.
-func mustOID(s string) OID {
+// MustOID parses an OID in the embedded tables. It panics on malformed input, because the tables are generated.
+func MustOID(s string) OID {
 	v, err := strconv.ParseUint(s, 10, 32)
 	if err != nil {
 		panic("types: pgdata: " + err.Error())
@@ -46,14 +43,14 @@ func mustOID(s string) OID {
 
 func loadTypeEntries() map[OID]typeEntry {
 	entries := make(map[OID]typeEntry)
-	for _, r := range pgdata.Rows(typeData + extensionTypes) {
+	for _, r := range pgdata.Rows(typeData) {
 		size, err := strconv.ParseInt(r[3], 10, 16)
 		if err != nil {
 			panic("types: pgdata: " + err.Error())
 		}
 		f := typeEntry{
-			oid: mustOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
-			element: mustOID(r[6]), array: mustOID(r[7]), pseudo: r[8] == "p",
+			oid: MustOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
+			element: MustOID(r[6]), array: MustOID(r[7]), pseudo: r[8] == "p",
 		}
 		entries[f.oid] = f
 	}
@@ -90,14 +87,18 @@ func newBuiltin(f typeEntry, family Family) *T {
 		OID: f.oid, Family: family, Name: f.name, SQLName: f.sqlName, Typmod: -1, Size: f.size, Category: f.category,
 		Preferred: f.preferred, ArrayOID: f.array,
 	}
-	builtins[f.oid] = t
-	if f.oid.IsOfExtension() {
-		memberTypes[f.name] = t
+	registerType(t)
+	return t
+}
+
+func registerType(t *T) {
+	builtins[t.OID] = t
+	if t.OID.IsOfExtension() {
+		memberTypes[t.Name] = t
 	} else {
-		typesByName[f.name] = t
+		typesByName[t.Name] = t
 	}
 	typeOrder = append(typeOrder, t)
-	return t
 }
 
 func init() { // These types refer to other types, so they are completed after initialization.
@@ -125,11 +126,14 @@ func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
 
 // Delimiter returns the character that separates values of t in the text form of an array.
 func (t *T) Delimiter() byte {
-	if t.OID == BoxOID || t.Family == ArrayFamily && t.Elem != nil && t.Elem.OID == BoxOID {
-		return ';'
+	if t.Elem != nil && t.Family == ArrayFamily {
+		t = t.Elem
 	}
-	if t.IsSpatial() || t.Elem != nil && t.Elem.IsSpatial() {
-		return ':'
+	switch {
+	case t.OID == BoxOID:
+		return ';'
+	case t.Base != nil && t.Base.Delimiter != 0:
+		return t.Base.Delimiter
 	}
 	return ','
 }
@@ -279,7 +283,7 @@ func (t *T) String() string {
 	if t.Family == ArrayFamily && t.Elem != nil {
 		return t.Elem.WithTypmod(t.Typmod).String() + "[]"
 	}
-	modifiers := typmodText(t.OID, t.Typmod)
+	modifiers := typmodText(t)
 	switch t.OID {
 	case TimeOID, TimestampOID, TimeTZOID, TimestampTZOID:
 		first, rest, found := strings.Cut(t.SQLName, " ")

@@ -114,7 +114,7 @@ func (form signature) preview(ctx context.Context, s feature.Session, a *feature
 			if err != nil {
 				return err
 			}
-			if !parent.IsCronHome(t) {
+			if !parent.IsUnbranched(t) {
 				rows = append(rows, previewRow(catalog.KindName(t), parent.QualifiedName(t), "copy", types.Int(size)))
 			}
 		}
@@ -155,7 +155,7 @@ func differences(parent *catalog.Original, branch *catalog.Database) (rows featu
 	for _, d := range parent.Objects {
 		switch d := d.(type) {
 		case *catalog.Table:
-			if parent.IsCronHome(d) {
+			if parent.IsUnbranched(d) {
 				add("cron jobs", "", "disable")
 			} else if d.Expiry() != nil {
 				add("row TTL job", parent.QualifiedName(d), "disable")

@@ -1,7 +1,34 @@
-// Package builtin links all features into a server. Import it for its side effects.
+// Package builtin links all features and extensions into a server. Import it for its side effects.
 package builtin
 
 import (
+	_ "github.com/cairndb/cairn/sql/extension/bloom"
+	_ "github.com/cairndb/cairn/sql/extension/btreegin"
+	_ "github.com/cairndb/cairn/sql/extension/btreegist"
+	_ "github.com/cairndb/cairn/sql/extension/citext"
+	_ "github.com/cairndb/cairn/sql/extension/cube"
+	_ "github.com/cairndb/cairn/sql/extension/earthdistance"
+	_ "github.com/cairndb/cairn/sql/extension/fuzzystrmatch"
+	_ "github.com/cairndb/cairn/sql/extension/hstore"
+	_ "github.com/cairndb/cairn/sql/extension/intarray"
+	_ "github.com/cairndb/cairn/sql/extension/isn"
+	_ "github.com/cairndb/cairn/sql/extension/lo"
+	_ "github.com/cairndb/cairn/sql/extension/ltree"
+	_ "github.com/cairndb/cairn/sql/extension/moddatetime"
+	_ "github.com/cairndb/cairn/sql/extension/pgcron"
+	_ "github.com/cairndb/cairn/sql/extension/pgcrypto"
+	_ "github.com/cairndb/cairn/sql/extension/pghintplan"
+	_ "github.com/cairndb/cairn/sql/extension/pgrowlocks"
+	_ "github.com/cairndb/cairn/sql/extension/pgstatstatements"
+	_ "github.com/cairndb/cairn/sql/extension/pgstattuple"
+	_ "github.com/cairndb/cairn/sql/extension/pgtrgm"
+	_ "github.com/cairndb/cairn/sql/extension/pgvector"
+	_ "github.com/cairndb/cairn/sql/extension/postgis"
+	_ "github.com/cairndb/cairn/sql/extension/tablefunc"
+	_ "github.com/cairndb/cairn/sql/extension/tsmsystemrows"
+	_ "github.com/cairndb/cairn/sql/extension/tsmsystemtime"
+	_ "github.com/cairndb/cairn/sql/extension/unaccent"
+	_ "github.com/cairndb/cairn/sql/extension/uuidossp"
 	_ "github.com/cairndb/cairn/sql/feature/backup"
 	_ "github.com/cairndb/cairn/sql/feature/branches"
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
@@ -14,5 +41,4 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/feature/transfer"
 	_ "github.com/cairndb/cairn/sql/feature/ttl"
-	_ "github.com/cairndb/cairn/sql/jobs/cron"
 )

@@ -52,8 +52,8 @@ func (b *binder) withPart(
 		}
 		return b.withJSONPart(s, old, steps, target, name, value, at)
 	}
-	if t.OID == types.HstoreOID {
-		return b.withHstoreKey(s, old, target, steps, inner, name, value, at)
+	if t.HasKeySubscripts() {
+		return b.withKey(s, old, t, target, steps, inner, name, value, at)
 	}
 	if t.Component() != nil {
 		return nil, b.unsupported(target.Position, "assignment to a part of a "+t.Name+" column")

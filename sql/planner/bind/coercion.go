@@ -374,8 +374,8 @@ func (b *binder) noteLiteral(t *types.T, text string) (varies bool) {
 	if part := cmp.Or(t.Elem, t.Subtype); part != nil {
 		return b.noteLiteral(part, text)
 	}
-	if t.IsProductNumber() {
-		b.dependOnSetting(types.WeakProductNumbers)
+	if t.Base != nil && t.Base.InputSetting != "" {
+		b.dependOnSetting(t.Base.InputSetting)
 	}
 	for _, f := range t.Fields {
 		varies = b.noteLiteral(f.Type, text) || varies

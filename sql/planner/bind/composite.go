@@ -229,8 +229,8 @@ func (b *binder) subscript(
 	if t.OID == types.JSONBOID {
 		return b.subscriptJSON(s, x, steps, at)
 	}
-	if t.OID == types.HstoreOID {
-		return b.subscriptHstore(s, x, steps, at)
+	if t.HasKeySubscripts() {
+		return b.subscriptByKey(s, x, steps, at)
 	}
 	if component := t.Component(); component != nil {
 		return b.subscriptFixedLength(s, x, component, steps, at)

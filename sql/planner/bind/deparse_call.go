@@ -252,7 +252,7 @@ func (d *deparser) rowComparison(fields []plan.Scalar) {
 // writtenSubscript prints a call of #> for jsonb, or of -> for hstore, as the subscripts that it was written as. It
 // reports whether that was possible.
 func (d *deparser) writtenSubscript(x *plan.Call) bool {
-	if x.Arguments[0].Type().OID == types.HstoreOID {
+	if x.Arguments[0].Type().HasKeySubscripts() {
 		d.subscript(&plan.Subscript{Array: x.Arguments[0], Indexes: []plan.SubscriptIndex{{High: x.Arguments[1]}}})
 		return true
 	}

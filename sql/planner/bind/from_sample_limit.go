@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// This file binds the sampling methods of the extensions tsm_system_rows and tsm_system_time.
+// This file binds the sampling methods of extensions, which limit either the rows or the time.
 
 // samplingHandler returns the function of an extension that stands for the method of a sample, or nil if no extension
 // has such a method. It does not check that the extension is installed.
@@ -29,7 +29,7 @@ func (b *binder) isLimitedSample(e *parser.TableSample) bool {
 // limitedSample takes a number of random rows from node, or the rows that it yields within a time.
 func (b *binder) limitedSample(s *scope, e *parser.TableSample, node plan.Node) (plan.Node, error) {
 	method, t := samplingHandler(e).Name, types.Int8
-	if method == "system_time" {
+	if samplingHandler(e).Meaning == types.TimedSample {
 		t = types.Float8
 	}
 	if e.Seed != nil {

@@ -62,14 +62,14 @@ func (s *store) finish(text string, bind func(*Context, catalog.StoredSQL) error
 // type. As in PostgreSQL, grouping counts as an ascending sort unless ORDER BY has the same key. Only the operators of
 // extensions can be dropped.
 func (b *binder) implyOrdering(t *types.T, descending bool) {
-	if b.stored == nil || b.stored.implied == nil || !t.OID.IsOfExtension() {
+	if b.stored == nil || b.stored.implied == nil || t.Base == nil {
 		return
 	}
-	names := []string{"=", "<", "#<#"} // The last is that of hstore.
+	ordering := t.Base.LessOperator
 	if descending {
-		names = []string{"=", ">", "#>#"}
+		ordering = t.Base.GreaterOperator
 	}
-	for _, name := range names {
+	for _, name := range []string{"=", ordering} {
 		for _, o := range types.MemberOperators(name) {
 			if len(o.Args) == 2 && o.Args[0].OID == t.OID && o.Args[1].OID == t.OID {
 				operator := catalog.Address{Catalog: catalog.PgOperator, ID: catalog.ID(o.OID)}

@@ -242,7 +242,7 @@ func (o *optimizer) comparisonSearch(scan *plan.Scan, k *indexedKey, c plan.Scal
 		return nil
 	}
 	add := func(operator string, value plan.Scalar) {
-		if k.class.SupportsComparison(keyType, types.Comparison(operator)) {
+		if k.class.SupportsComparison(types.Comparison(operator)) {
 			s.Parts = append(s.Parts, &plan.Search{IndexCondition: k.condition(operator, value)})
 		}
 	}

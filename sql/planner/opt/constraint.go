@@ -201,10 +201,12 @@ var integerLimits = map[types.OID][2]int64{
 func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	o.Poll()
 	from, plain := value.Type(), t.WithTypmod(-1)
+	integersOfOneExtension := from.Base != nil && t.Base != nil && from.Base.Integer && t.Base.Integer &&
+		from.OID.Extension() == t.OID.Extension()
 	switch {
 	case from.OID == t.OID:
 		return value, true
-	case from.IsProductNumber() && t.IsProductNumber(), from.OID == types.InetOID && t.OID == types.CidrOID:
+	case integersOfOneExtension, from.OID == types.InetOID && t.OID == types.CidrOID:
 		// They have the same keys, whereas a cast could fail or change the value.
 		return value, true
 	case plan.IsText(from) && plan.IsText(t):

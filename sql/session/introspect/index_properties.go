@@ -41,7 +41,7 @@ func (in *Inspector) IndexProperty(
 	switch {
 	case column == 0:
 		properties = map[string]bool{
-			"clusterable": m.Clusterable, "index_scan": m.Name != "gin" && m.Name != "brin" && m.Name != "bloom",
+			"clusterable": m.Clusterable, "index_scan": !m.BitmapOnly,
 			"bitmap_scan": !m.IsVector(), "backward_scan": m.CanOrder || m.Name == "hash",
 		}
 	case column > len(f.index.Columns):
@@ -60,7 +60,7 @@ func keyColumnProperties(t *catalog.Table, ix *catalog.Index, position int) map[
 		"asc": m.CanOrder && !key.Descending, "desc": key.Descending,
 		"nulls_first": key.NullsFirst, "nulls_last": m.CanOrder && !key.NullsFirst,
 		"orderable": m.CanOrder, "search_array": m.CanOrder, "returnable": ix.IsOrdered(),
-		"search_nulls":       m.Name != "hash" && m.Name != "gin" && m.Name != "bloom" && !m.IsVector(),
+		"search_nulls":       m.SearchesNulls,
 		"distance_orderable": class != nil && class.HasDistance(),
 	}
 }

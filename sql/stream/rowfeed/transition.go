@@ -136,7 +136,7 @@ func (p *step) keysMatch() bool {
 		slices.EqualFunc(from.Primary.Columns, to.Primary.Columns, func(a, b catalog.IndexColumn) bool {
 			s, t := from.Column(a.Column).Type, to.Column(b.Column).Type
 			return a.Column == b.Column && a.Descending == b.Descending && s.Equal(t) && s.CollatesLike(t) &&
-				a.LabelKeys == b.LabelKeys && !(p.renamed && hasUserType(to.Column(b.Column)))
+				a.OrderedKeys == b.OrderedKeys && !(p.renamed && hasUserType(to.Column(b.Column)))
 		})
 }
 

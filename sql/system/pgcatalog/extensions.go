@@ -171,8 +171,9 @@ func (d *dependencies) ofExtensions() error {
 	for _, name := range []string{"plpgsql_call_handler", "plpgsql_inline_handler", "plpgsql_validator"} {
 		member(catalog.Address{Catalog: catalog.PgProc, ID: catalog.ID(functionNamed(name).I)}, types.PLpgSQL)
 	}
-	template := types.OID(textsearch.UnaccentTemplate)
-	member(catalog.Address{Catalog: catalog.PgTSTemplate, ID: catalog.ID(template)}, template.Extension())
+	for _, t := range textsearch.Templates() {
+		member(catalog.Address{Catalog: catalog.PgTSTemplate, ID: catalog.ID(t)}, types.OID(t).Extension())
+	}
 	if len(installed) == 1 || !d.mayWantMembers(installed) {
 		return err
 	}

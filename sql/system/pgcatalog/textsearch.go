@@ -86,7 +86,7 @@ func parserRows(s *systemtable.Scan) error {
 
 func templateRows(s *systemtable.Scan) error {
 	installed, err := extensionsOf(s)
-	for _, t := range textsearch.Templates {
+	for _, t := range textsearch.Templates() {
 		if schema, exists := installed.schemaOf(types.OID(t)); exists {
 			s.Emit(types.Int(int64(t)), types.String(t.String()), schema, functionNamed("d"+t.String()+"_init"),
 				functionNamed("d"+t.String()+"_lexize"))

@@ -7,18 +7,17 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/geometry"
 )
 
-// boxSearch makes the queries for one index column whose terms come from boxTerm.
+// BoxSearch makes the queries for one index column whose terms come from BoxTerm.
 //
 // A query needs a few spans for each level, but the shapes of most columns occupy only three or four levels. Once a
-// boxSearch has served some queries, it therefore reads each run of levels in which it has seen no entry as one span.
+// BoxSearch has served some queries, it therefore reads each run of levels in which it has seen no entry as one span.
 // That span contains the ones that it replaces, so a wrong guess costs time but cannot lose a row.
-type boxSearch struct {
-	// onlyPoints says that the column's type allows only the first level.
-	onlyPoints bool
+type BoxSearch struct {
+	// OnlyPoints says that the column's type allows only the first level.
+	OnlyPoints bool
 	// queries counts the calls of Index.Query and Index.Within, and seen has a bit for each level of their entries.
 	queries int
 	seen    uint32
@@ -33,22 +32,22 @@ const (
 // A learner is a codec that adapts its queries to the entries that earlier ones have met.
 type learner interface{ countQuery() }
 
-func (b *boxSearch) countQuery() { b.queries++ }
+func (b *BoxSearch) countQuery() { b.queries++ }
 
-// overlapping returns the query for the boxes that overlap a window, or come within a margin of it.
-func (b *boxSearch) overlapping(window geometry.Box, margin float64) Query {
+// Overlapping returns the query for the boxes that overlap a window, or come within a margin of it.
+func (b *BoxSearch) Overlapping(window geometry.Box, margin float64) Query {
 	margin += shapeTolerance + margin*1e-9
 	window.Low.X, window.Low.Y = window.Low.X-margin, window.Low.Y-margin
 	window.High.X, window.High.Y = window.High.X+margin, window.High.Y+margin
 	w, ok := gridBoxOf(window)
 	if !ok {
-		return everything
+		return AllRows
 	}
 	for axis := range 2 { // One more grid unit covers the rounding errors of large coordinates.
 		w.low[axis], w.high[axis] = w.low[axis]-1, w.high[axis]+1
 	}
 	template, levels, occupied := Span{keep: w.overlapsTerm}, shapeLevels, ^uint32(0)
-	if b.onlyPoints {
+	if b.OnlyPoints {
 		levels = 1
 	} else if b.queries > queriesToLearn {
 		occupied = b.seen
@@ -68,7 +67,7 @@ func (b *boxSearch) overlapping(window geometry.Box, margin float64) Query {
 		whole.parts = func() []Span { return w.appendLevels(nil, template, first, end) }
 		spans = append(spans, whole)
 	}
-	return anyOf(append(spans, termSpan(undefinedShapeTerm))...)
+	return AnyOf(append(spans, TermSpan(undefinedShapeTerm))...)
 }
 
 // appendLevels appends spans that contain the terms of some levels whose boxes overlap b.
@@ -120,12 +119,12 @@ func (s *Span) Parts() []Span {
 	if s.parts == nil {
 		return nil
 	}
-	return anyOf(s.parts()...).inList(s.list, s.segmented).Spans
+	return AnyOf(s.parts()...).inList(s.list, s.segmented).Spans
 }
 
-// A ranker is a measurer that can bound the distance of a value by the box in its term.
-type ranker interface {
-	leastDistance(from types.Datum) func(spatial.Box) float64
+// A Ranker is a Measurer that can bound the distance of a value by the box in its term.
+type Ranker interface {
+	LeastDistance(from types.Datum) func(geometry.Box) float64
 }
 
 // Ranker returns a function that maps the key of an entry to a lower bound on the distance between v and its row's key
@@ -134,11 +133,11 @@ func (x *Index) Ranker(position int, v types.Datum) func(key []byte) float64 {
 	if x.err != nil {
 		return nil
 	}
-	r, ok := x.codecs[position].(ranker)
+	r, ok := x.codecs[position].(Ranker)
 	if !ok {
 		return nil
 	}
-	distance, list := r.leastDistance(v), len(x.appendList(nil, position))
+	distance, list := r.LeastDistance(v), len(x.appendList(nil, position))
 	return func(key []byte) float64 {
 		var buffer [levelTermBytes]byte
 		_, term, _ := keys.AppendDecodedBytes(buffer[:0], key[list:]) // Span.Row reports a damaged key.
@@ -146,9 +145,9 @@ func (x *Index) Ranker(position int, v types.Datum) func(key []byte) float64 {
 			return 0
 		}
 		low, high := binary.BigEndian.Uint64(term[1:]), binary.BigEndian.Uint64(term[9:])
-		least := distance(spatial.Box{
-			Min: spatial.Vertex{X: besideGrid(gatherBits(low>>1), -1), Y: besideGrid(gatherBits(low), -1)},
-			Max: spatial.Vertex{X: besideGrid(uint32(high>>32), 2), Y: besideGrid(uint32(high), 2)},
+		least := distance(geometry.Box{
+			Low:  geometry.Point{X: besideGrid(gatherBits(low>>1), -1), Y: besideGrid(gatherBits(low), -1)},
+			High: geometry.Point{X: besideGrid(uint32(high>>32), 2), Y: besideGrid(uint32(high), 2)},
 		})
 		if !(least < math.MaxFloat32) {
 			return 0

@@ -20,6 +20,8 @@
 // rows than its condition, but never fewer, so the executor always checks the condition again on the row. NULL has no
 // terms, because no indexable operator is true for it.
 //
+// An extension adds methods, operator classes and their codecs with Register.
+//
 // The terms are stored, so a change to how they are computed requires a new cluster version and REINDEX.
 //
 //	method.go, class.go     the methods and operator classes
@@ -29,7 +31,7 @@
 //	entry_filter.go         a Bloom filter for comparing segments with rows
 //	exclusion.go            the posting list that an exclusion constraint searches
 //	terms_*.go              the terms of each kind of value
-//	vector*.go              vector indexes
+//	vector.go               the interfaces of vector indexes
 //
 // docs/design/indexes.md explains the design.
 package access

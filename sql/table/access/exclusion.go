@@ -29,7 +29,7 @@ type group struct {
 	searched int
 }
 
-func groupOf(ix *catalog.Index, codecs []codec) group {
+func groupOf(ix *catalog.Index, codecs []Codec) group {
 	g := group{searched: -1}
 	for i, oid := range ix.Exclusion {
 		var compares types.Comparison
@@ -71,7 +71,7 @@ func ExclusionOperators(t *catalog.Table, ix *catalog.Index) (operators []*types
 // CanExclude reports whether an exclusion constraint can use a commutative operator on a column of type t.
 func (c *Class) CanExclude(t *types.T, operator *types.Overload) bool {
 	if operator.Compares == types.NotEqual {
-		return c.Extension == "btree_gist" || c.Input == "inet"
+		return c.support.ExcludesInequality || c.Input == "inet"
 	}
 	return c.Supports(t, operator, t)
 }
@@ -128,10 +128,10 @@ func (x *Index) Conflicts(ctx *types.Context, row []types.Datum) (spans []Span, 
 	if x.err != nil {
 		return nil, false, x.err
 	}
-	q, i := everything, x.group.searched
+	q, i := AllRows, x.group.searched
 	if i >= 0 {
 		t, _ := x.KeyColumn(i)
-		if q, err = x.codecs[i].query(ctx, OperatorName(x.Index.Exclusion[i]), t, x.valueOf(i, row)); err != nil {
+		if q, err = x.codecs[i].Query(ctx, OperatorName(x.Index.Exclusion[i]), t, x.valueOf(i, row)); err != nil {
 			return nil, false, err
 		}
 	}
@@ -139,7 +139,7 @@ func (x *Index) Conflicts(ctx *types.Context, row []types.Datum) (spans []Span, 
 		return q.inList(string(x.appendList(nil, i)), false).coveringSpans(), q.Kind == Everything, nil
 	}
 	if q.Kind == Everything {
-		q = anyOf(prefixSpan(""))
+		q = AnyOf(PrefixSpan(""))
 	}
 	list, err := x.appendGroup(ctx, nil, row)
 	return q.inList(string(list), false).coveringSpans(), false, err

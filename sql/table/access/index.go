@@ -21,13 +21,13 @@ type Index struct {
 	primary *rowenc.Layout
 	encoder *rowenc.Encoder // nil unless this is a primary index
 	// codecs has the codec of each key column of an inverted index.
-	codecs []codec
-	vector *vectorIndex // nil unless this is a vector index
+	codecs []Codec
+	vector VectorIndex // nil unless this is a vector index
 	group  group
 	// err says why the index cannot be used, which only a damaged descriptor can cause.
 	err error
 
-	terms           termList
+	terms           Terms
 	key, value, row []byte
 }
 
@@ -42,13 +42,18 @@ func NewIndex(t *catalog.Table, ix *catalog.Index) *Index {
 	}
 	x.primary = rowenc.NewLayout(t, &t.Primary)
 	for i, key := range ix.Columns {
+		if MethodNamed(ix.MethodName()) == nil {
+			x.err = pgerror.Newf(pgerror.FeatureNotSupported,
+				"index %q has the access method %q, which this build of Cairn does not have", ix.Name, ix.MethodName())
+			return x
+		}
 		class, columnType := ClassOf(t, ix, i), t.KeyType(key)
 		if class == nil || !class.Accepts(columnType) {
 			x.err = pgerror.Newf(pgerror.DataCorrupted, "index %q has no operator class for column %d", ix.Name, i+1)
 			return x
 		}
 		if class.Method.IsVector() {
-			x.vector = newVectorIndex(class, ix.Centroids)
+			x.vector = class.Method.Vector.Open(class, ix)
 			return x
 		}
 		x.codecs = append(x.codecs, class.codecFor(columnType))
@@ -194,14 +199,14 @@ func (x *Index) Query(
 	ctx *types.Context, position int, operator string, operand *types.T, v types.Datum,
 ) (Query, error) {
 	if x.err != nil || v.Null {
-		return nothing, x.err
+		return NoRows, x.err
 	}
-	q, err := x.searching(position).query(ctx, operator, operand, v)
+	q, err := x.searching(position).Query(ctx, operator, operand, v)
 	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
 }
 
 // searching returns the codec of a key column for a new query.
-func (x *Index) searching(position int) codec {
+func (x *Index) searching(position int) Codec {
 	if l, ok := x.codecs[position].(learner); ok {
 		l.countQuery()
 	}
@@ -214,14 +219,14 @@ func (x *Index) Within(
 	ctx *types.Context, position int, operand *types.T, v types.Datum, radius float64,
 ) (Query, error) {
 	if x.err != nil {
-		return nothing, x.err
+		return NoRows, x.err
 	}
-	q, err := x.searching(position).(measurer).within(ctx, operand, v, radius)
+	q, err := x.searching(position).(Measurer).Within(ctx, operand, v, radius)
 	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
 }
 
 // Widen returns the radius for Within after a smaller one has selected too few rows. The first radius follows 0, and
 // the last is infinite.
 func (x *Index) Widen(position int, operand *types.T, v types.Datum, radius float64) float64 {
-	return x.codecs[position].(measurer).widen(operand, v, radius)
+	return x.codecs[position].(Measurer).Widen(operand, v, radius)
 }

@@ -16,20 +16,24 @@ type Method struct {
 	CanOrder, CanUnique, CanMultiColumn, CanExclude, CanInclude bool
 	// Clusterable says whether CLUSTER accepts an index.
 	Clusterable bool
+	// BitmapOnly and SearchesNulls are only shown by pg_index_has_property and pg_index_column_has_property.
+	BitmapOnly, SearchesNulls bool
+	// Parameters are the storage parameters of a method of an extension.
+	Parameters Parameters
+	// Vector is set if the method indexes vectors for approximate nearest-neighbor search.
+	Vector VectorMethod
 }
 
-// Methods lists the index access methods.
+// Methods lists the index access methods. Only Register changes it.
 var Methods = []*Method{
 	{OID: 403, Handler: 330, Name: catalog.BTree, CanOrder: true, CanUnique: true, CanMultiColumn: true,
-		CanExclude: true, CanInclude: true, Clusterable: true},
+		CanExclude: true, CanInclude: true, Clusterable: true, SearchesNulls: true},
 	{OID: 405, Handler: 331, Name: "hash", CanExclude: true},
-	{OID: 783, Handler: 332, Name: "gist", CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true},
-	{OID: 2742, Handler: 333, Name: "gin", CanMultiColumn: true},
-	{OID: 4000, Handler: 334, Name: "spgist", CanExclude: true, CanInclude: true},
-	{OID: 3580, Handler: 335, Name: "brin", CanMultiColumn: true},
-	{OID: 9001, Name: "ivfflat", Extension: "vector"},
-	{OID: 9002, Name: "hnsw", Extension: "vector"},
-	{OID: 9003, Name: "bloom", Extension: "bloom", CanMultiColumn: true},
+	{OID: 783, Handler: 332, Name: "gist", CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true,
+		SearchesNulls: true},
+	{OID: 2742, Handler: 333, Name: "gin", CanMultiColumn: true, BitmapOnly: true},
+	{OID: 4000, Handler: 334, Name: "spgist", CanExclude: true, CanInclude: true, SearchesNulls: true},
+	{OID: 3580, Handler: 335, Name: "brin", CanMultiColumn: true, BitmapOnly: true, SearchesNulls: true},
 }
 
 // MethodNamed returns the method with a name, or nil.
@@ -42,8 +46,14 @@ func MethodNamed(name string) *Method {
 	return nil
 }
 
-// MethodOf returns the method of an index.
-func MethodOf(ix *catalog.Index) *Method { return MethodNamed(ix.MethodName()) }
+// MethodOf returns the method of an index. If that belongs to an extension that this build lacks, the result has no
+// operator classes, and the index cannot be read or written.
+func MethodOf(ix *catalog.Index) *Method {
+	if m := MethodNamed(ix.MethodName()); m != nil {
+		return m
+	}
+	return &Method{Name: ix.MethodName()}
+}
 
 // IsVector reports whether the method indexes vectors for approximate nearest-neighbor search.
-func (m *Method) IsVector() bool { return m.Extension == "vector" }
+func (m *Method) IsVector() bool { return m.Vector != nil }

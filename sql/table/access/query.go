@@ -32,19 +32,20 @@ type Query struct {
 	Parts []Query
 }
 
+// These queries select no rows and all rows.
 var (
-	nothing    = Query{}
-	everything = Query{Kind: Everything}
+	NoRows  = Query{}
+	AllRows = Query{Kind: Everything}
 )
 
 // IsEmpty reports whether the query selects no rows.
 func (q Query) IsEmpty() bool { return q.Kind == Lists && len(q.Spans) == 0 }
 
-// maxTermBytes is the length at which terms are cut off, so that values of any size can be indexed.
-const maxTermBytes = 256
+// MaxTermBytes is the length at which terms are cut off, so that values of any size can be indexed.
+const MaxTermBytes = 256
 
 // endOfTerms sorts after every term.
-var endOfTerms = strings.Repeat("\xff", maxTermBytes+1)
+var endOfTerms = strings.Repeat("\xff", MaxTermBytes+1)
 
 // Span is a range of terms of one index column.
 type Span struct {
@@ -53,7 +54,7 @@ type Span struct {
 	// keep, if set, rejects those terms of the range that cannot match. It is given the two numbers of a term that
 	// levelTerm has made.
 	keep func(low, high uint64) bool
-	// seen, if set, gets a bit for the level of each term that Row meets. parts implements Parts. See boxSearch.
+	// seen, if set, gets a bit for the level of each term that Row meets. parts implements Parts. See BoxSearch.
 	seen  *uint32
 	parts func() []Span
 	// onlyTerm says that a row has at most one term in the column, so that intersecting the rows of two spans is the
@@ -64,26 +65,28 @@ type Span struct {
 	segmented bool
 }
 
-func cut(term string) string { return term[:min(len(term), maxTermBytes)] }
+func cut(term string) string { return term[:min(len(term), MaxTermBytes)] }
 
-func termSpan(term string) Span { return Span{start: cut(term)} }
+// TermSpan returns the span of one term.
+func TermSpan(term string) Span { return Span{start: cut(term)} }
 
 // rangeSpan returns the span of the terms from start up to but not including end.
 func rangeSpan(start, end string) Span {
-	if len(end) > maxTermBytes && end != endOfTerms {
+	if len(end) > MaxTermBytes && end != endOfTerms {
 		end = successor(cut(end))
 	}
 	return Span{start: cut(start), end: end}
 }
 
-func prefixSpan(prefix string) Span { return rangeSpan(prefix, prefixEnd(prefix)) }
+// PrefixSpan returns the span of the terms that begin with a prefix.
+func PrefixSpan(prefix string) Span { return rangeSpan(prefix, prefixEnd(prefix)) }
 
 // successor returns the smallest string that sorts after term.
 func successor(term string) string { return term + "\x00" }
 
 // prefixEnd returns the smallest string that sorts after all terms with a prefix.
 func prefixEnd(prefix string) string {
-	for n := min(len(prefix), maxTermBytes); n > 0; n-- {
+	for n := min(len(prefix), MaxTermBytes); n > 0; n-- {
 		if prefix[n-1] != 0xff {
 			return prefix[:n-1] + string([]byte{prefix[n-1] + 1})
 		}
@@ -127,22 +130,23 @@ func (s *Span) Row(key []byte) ([]byte, error) {
 	return row, nil
 }
 
-// anyOf returns the query for the rows that have a term in one of the spans.
-func anyOf(spans ...Span) Query {
+// AnyOf returns the query for the rows that have a term in one of the spans.
+func AnyOf(spans ...Span) Query {
 	return Query{Spans: slices.DeleteFunc(spans, func(s Span) bool { return !s.IsTerm() && s.start >= s.end })}
 }
 
-// allOf returns the query for the rows that have a term in each of the spans.
-func allOf(spans ...Span) Query {
+// AllOf returns the query for the rows that have a term in each of the spans. It may consider only some of them.
+func AllOf(spans ...Span) Query {
+	spans = sample(spans)
 	parts := make([]Query, len(spans))
 	for i, s := range spans {
-		parts[i] = anyOf(s)
+		parts[i] = AnyOf(s)
 	}
 	return Intersect(parts...)
 }
 
-// maxIntersected limits the parts of an intersection. Each costs a request, and leaving some out is always correct.
-const maxIntersected = 8
+// MaxIntersected limits the parts of an intersection. Each costs a request, and leaving some out is always correct.
+const MaxIntersected = 8
 
 // Intersect returns a query for the rows that all parts select.
 func Intersect(parts ...Query) Query {
@@ -150,7 +154,7 @@ func Intersect(parts ...Query) Query {
 	for _, p := range parts {
 		switch {
 		case p.IsEmpty():
-			return nothing
+			return NoRows
 		case p.Kind == Intersection:
 			kept = append(kept, p.Parts...)
 		case p.Kind != Everything:
@@ -160,23 +164,23 @@ func Intersect(parts ...Query) Query {
 	kept = narrowRanges(kept)
 	switch {
 	case len(kept) == 0:
-		return everything
+		return AllRows
 	case len(kept) == 1:
 		return kept[0]
 	case slices.ContainsFunc(kept, Query.IsEmpty):
-		return nothing
+		return NoRows
 	}
 	return Query{Kind: Intersection, Parts: kept}
 }
 
-// sample returns at most maxIntersected of the spans, evenly spaced.
+// sample returns at most MaxIntersected of the spans, evenly spaced.
 func sample(spans []Span) []Span {
-	if len(spans) <= maxIntersected {
+	if len(spans) <= MaxIntersected {
 		return spans
 	}
-	some := make([]Span, maxIntersected)
+	some := make([]Span, MaxIntersected)
 	for i := range some {
-		some[i] = spans[i*(len(spans)-1)/(maxIntersected-1)]
+		some[i] = spans[i*(len(spans)-1)/(MaxIntersected-1)]
 	}
 	return some
 }
@@ -196,7 +200,7 @@ func narrowRanges(parts []Query) (narrowed []Query) {
 		}
 		s := narrowed[i].Spans[0]
 		s.start, s.end = max(s.start, p.Spans[0].start), min(s.end, p.Spans[0].end)
-		narrowed[i] = anyOf(s)
+		narrowed[i] = AnyOf(s)
 	}
 	return narrowed
 }
@@ -208,7 +212,7 @@ func Unite(parts ...Query) Query {
 	for _, p := range parts {
 		switch {
 		case p.Kind == Everything:
-			return everything
+			return AllRows
 		case p.Kind == Lists && p.Least <= 1:
 			spans = append(spans, p.Spans...)
 		default:
@@ -222,6 +226,15 @@ func Unite(parts ...Query) Query {
 		return kept[0]
 	}
 	return Query{Kind: Union, Parts: kept}
+}
+
+// From restricts a result of CompareTerms to the terms that do not sort before first.
+func (q Query) From(first string) Query {
+	spans := slices.Clone(q.Spans)
+	for i := range spans {
+		spans[i].start = max(spans[i].start, first)
+	}
+	return AnyOf(spans...)
 }
 
 // inList makes all spans of a query that a codec has just returned refer to the keys with a prefix.

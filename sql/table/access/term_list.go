@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// termList collects the terms of one value without allocating for each.
-type termList struct {
+// Terms collects the terms of one value without allocating for each.
+type Terms struct {
 	data  []byte
 	ends  []int
 	terms [][]byte
@@ -21,33 +21,33 @@ type termList struct {
 	err  error
 }
 
-// freeTermBytes is the size up to which a termList is not charged.
+// freeTermBytes is the size up to which a Terms is not charged.
 const freeTermBytes = 1 << 20
 
 // collect replaces the list with the terms of a value. They can take 35 times its memory, so they count against the
 // session until release is called.
-func (l *termList) collect(ctx *types.Context, c codec, v types.Datum) error {
+func (l *Terms) collect(ctx *types.Context, c Codec, v types.Datum) error {
 	l.data, l.ends = l.data[:0], l.ends[:0]
 	l.ctx, l.room, l.err = ctx, freeTermBytes, nil
-	err := c.addTerms(ctx, l, v)
+	err := c.AddTerms(ctx, l, v)
 	return cmp.Or(l.err, err)
 }
 
 // release frees the memory of a long list.
-func (l *termList) release() {
+func (l *Terms) release() {
 	if l.room > freeTermBytes {
 		l.held.Release()
-		*l = termList{}
+		*l = Terms{}
 	}
 }
 
-func (l *termList) size() int64 {
+func (l *Terms) size() int64 {
 	const perTerm = 32 // an element of ends and one of terms
 	return int64(len(l.data) + perTerm*len(l.ends))
 }
 
-// add adds a copy of a term.
-func (l *termList) add(term string) {
+// Add adds a copy of a term.
+func (l *Terms) Add(term string) {
 	if l.err != nil {
 		return
 	}
@@ -59,7 +59,7 @@ func (l *termList) add(term string) {
 }
 
 // makeRoom removes the duplicates, and reserves memory for as many terms again as remain.
-func (l *termList) makeRoom() error {
+func (l *Terms) makeRoom() error {
 	distinct := l.sorted()
 	l.data, l.ends = make([]byte, 0, len(l.data)), l.ends[:0]
 	for _, term := range distinct {
@@ -74,7 +74,7 @@ func (l *termList) makeRoom() error {
 }
 
 // sorted returns the distinct terms in order. They are valid until the list changes.
-func (l *termList) sorted() [][]byte {
+func (l *Terms) sorted() [][]byte {
 	l.terms = l.terms[:0]
 	start := 0
 	for _, end := range l.ends {
@@ -82,4 +82,17 @@ func (l *termList) sorted() [][]byte {
 	}
 	slices.SortFunc(l.terms, bytes.Compare)
 	return slices.CompactFunc(l.terms, bytes.Equal)
+}
+
+// SpansOf returns a span for each distinct term of a value. It fails with 53200 if the terms do not fit in memory.
+func SpansOf(ctx *types.Context, c Codec, v types.Datum) (spans []Span, _ error) {
+	var terms Terms
+	defer terms.release()
+	if err := terms.collect(ctx, c, v); err != nil {
+		return nil, err
+	}
+	for _, term := range terms.sorted() {
+		spans = append(spans, TermSpan(string(term)))
+	}
+	return spans, nil
 }

@@ -1,7 +1,7 @@
 package access
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -12,8 +12,9 @@ import (
 func TestDistinctTermsAreCharged(t *testing.T) {
 	memory := limit.NewMemory(2*freeTermBytes, nil)
 	ctx := &types.Context{Budget: memory}
-	var terms termList
-	err := terms.collect(ctx, trigramCodec{}, types.String("x "+strings.Repeat("a ", 100000)))
+	var terms Terms
+	repeated := slices.Repeat([]types.Datum{types.Int(1), types.Int(2), types.Int(3), types.Int(4)}, 50000)
+	err := terms.collect(ctx, arrayCodec{element: types.Int4}, types.ArrayOf(types.NewArray(types.Int4, repeated)))
 	if err != nil || len(terms.sorted()) != 4 {
 		t.Errorf("repeated terms: got %d, %v", len(terms.sorted()), err)
 	}

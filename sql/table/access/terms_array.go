@@ -3,18 +3,19 @@ package access
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/extension/intarray"
 )
 
 // arrayCodec serves arrays. The terms are the B-tree keys of the elements that are not NULL, or noElements.
 type arrayCodec struct{ element *types.T }
 
+// ArrayCodec returns the Codec for arrays with a type of element. The terms are the B-tree keys of the elements.
+func ArrayCodec(element *types.T) Codec { return arrayCodec{element} }
+
 // noElements is the term of a collection that would otherwise have none. Such a collection is contained in any other.
 const noElements = ""
 
-func (c arrayCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+func (c arrayCodec) AddTerms(ctx *types.Context, terms *Terms, v types.Datum) error {
 	for _, e := range v.Array().Elems {
 		if e.Null {
 			continue
@@ -23,46 +24,28 @@ func (c arrayCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum)
 		if err != nil {
 			return err
 		}
-		terms.add(key)
+		terms.Add(key)
 		if terms.err != nil {
 			return terms.err
 		}
 	}
 	if len(terms.ends) == 0 {
-		terms.add(noElements)
+		terms.Add(noElements)
 	}
 	return nil
 }
 
-func (c arrayCodec) supports(operator string, operand *types.T) bool {
-	if operator == "@@" {
-		return operand.Name == "query_int"
-	}
-	return slices.Contains([]string{"&&", "@>", "<@", "="}, operator) && operand.Family == types.ArrayFamily &&
+func (c arrayCodec) Supports(operator *types.Overload, operand *types.T) bool {
+	return slices.Contains([]string{"&&", "@>", "<@", "="}, operator.Name) && operand.Family == types.ArrayFamily &&
 		operand.Elem.OID == c.element.OID && operand.Collation == c.element.Collation
 }
 
-func (c arrayCodec) query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
-	if operator == "@@" {
-		q, err := intarray.ParseQuery(v.S)
-		return booleanQuery(q, func(e intarray.Element) Query {
-			return anyOf(termSpan(string(keys.EncodeVarintAscending(nil, int64(e)))))
-		}), err
+func (c arrayCodec) Query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	elements, err := SpansOf(ctx, c, v)
+	if err != nil {
+		return NoRows, err
 	}
-	var terms termList
-	defer terms.release()
-	if err := terms.collect(ctx, c, v); err != nil {
-		return nothing, err
-	}
-	return compareSets(operator, terms.spans()), nil
-}
-
-// spans returns a span for each distinct term.
-func (l *termList) spans() (spans []Span) {
-	for _, term := range l.sorted() {
-		spans = append(spans, termSpan(string(term)))
-	}
-	return spans
+	return compareSets(operator, elements), nil
 }
 
 // compareSets returns the query for &&, @>, <@ or = on collections. elements has the terms of the operand.
@@ -70,13 +53,13 @@ func compareSets(operator string, elements []Span) Query {
 	empty := elements[0].start == noElements
 	switch {
 	case operator == "&&" && empty:
-		return nothing
+		return NoRows
 	case operator == "@>" && empty:
-		return everything
+		return AllRows
 	case operator == "&&" || empty:
-		return anyOf(elements...)
+		return AnyOf(elements...)
 	case operator == "<@":
-		return anyOf(append(elements, termSpan(noElements))...)
+		return AnyOf(append(elements, TermSpan(noElements))...)
 	}
-	return allOf(sample(elements)...)
+	return AllOf(elements...)
 }

@@ -31,7 +31,7 @@ type jsonPath struct {
 // below returns the path to the value of a key, which is given in its JSON form.
 func (p jsonPath) below(key string) jsonPath {
 	if p.first == "" {
-		p.first = hashOf(key, jsonKeyHashBytes)
+		p.first = HashOf(key, jsonKeyHashBytes)
 	}
 	p.keys = combineHashes(p.keys, key)
 	return p
@@ -48,7 +48,7 @@ func combineHashes(h uint64, s string) uint64 {
 func (p jsonPath) term(scalar string) string {
 	scalar = types.CanonicalJSONScalar(scalar)
 	if p.first == "" {
-		p.first = hashOf(scalar, jsonKeyHashBytes)
+		p.first = HashOf(scalar, jsonKeyHashBytes)
 	}
 	var term [jsonKeyHashBytes + 8]byte
 	copy(term[:], p.first)
@@ -76,50 +76,50 @@ func (p jsonPath) walk(ctx *types.Context, value string, visit func(jsonPath, st
 	return ctx.Interrupted()
 }
 
-func (jsonCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+func (jsonCodec) AddTerms(ctx *types.Context, terms *Terms, v types.Datum) error {
 	return jsonPath{}.walk(ctx, v.S, func(p jsonPath, leaf string) {
 		if p.first != "" || !isContainer(leaf) {
-			terms.add(p.term(leaf))
+			terms.Add(p.term(leaf))
 		}
 	})
 }
 
-func (jsonCodec) supports(operator string, _ *types.T) bool {
-	switch operator {
+func (jsonCodec) Supports(operator *types.Overload, _ *types.T) bool {
+	switch operator.Name {
 	case "@>", "?", "?|", "?&", "@?", "@@":
 		return true
 	}
 	return false
 }
 
-func (jsonCodec) query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+func (jsonCodec) Query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
 	switch operator {
 	case "@>":
 		var values, keys []Span
 		err := jsonPath{}.walk(ctx, v.S, func(p jsonPath, leaf string) {
 			if !isContainer(leaf) {
-				values = append(values, termSpan(p.term(leaf)))
+				values = append(values, TermSpan(p.term(leaf)))
 			} else if p.first != "" {
-				keys = append(keys, prefixSpan(p.first))
+				keys = append(keys, PrefixSpan(p.first))
 			}
 		})
 		if len(values) == 0 {
 			values = keys
 		}
-		return allOf(sample(values)...), err
+		return AllOf(values...), err
 	case "@?", "@@":
 		required, err := types.JSONPathRequirement(ctx, v.S, operator == "@@")
 		return jsonPathQuery(required), err
 	}
-	return keysQuery(operator, v, func(key string) Span {
-		return prefixSpan(hashOf(string(types.AppendJSONString(nil, key)), jsonKeyHashBytes))
+	return KeysQuery(operator, v, func(key string) Span {
+		return PrefixSpan(HashOf(string(types.AppendJSONString(nil, key)), jsonKeyHashBytes))
 	}), nil
 }
 
-// keysQuery returns the query for the operators ?, ?| and ?& of jsonb and hstore. spanOf returns the terms of a key.
-func keysQuery(operator string, v types.Datum, spanOf func(key string) Span) Query {
+// KeysQuery returns the query for the operators ?, ?| and ?& of jsonb and hstore. spanOf returns the terms of a key.
+func KeysQuery(operator string, v types.Datum, spanOf func(key string) Span) Query {
 	if operator == "?" {
-		return anyOf(spanOf(v.S))
+		return AnyOf(spanOf(v.S))
 	}
 	var spans []Span
 	for _, key := range v.Array().Elems {
@@ -128,9 +128,9 @@ func keysQuery(operator string, v types.Datum, spanOf func(key string) Span) Que
 		}
 	}
 	if operator == "?|" {
-		return anyOf(spans...)
+		return AnyOf(spans...)
 	}
-	return allOf(sample(spans)...)
+	return AllOf(spans...)
 }
 
 func jsonPathQuery(r types.JSONRequirement) Query {
@@ -139,7 +139,7 @@ func jsonPathQuery(r types.JSONRequirement) Query {
 		for _, key := range r.Keys {
 			p = p.below(key)
 		}
-		return anyOf(termSpan(p.term(r.Scalar)))
+		return AnyOf(TermSpan(p.term(r.Scalar)))
 	}
 	parts := make([]Query, len(r.Parts))
 	for i, part := range r.Parts {

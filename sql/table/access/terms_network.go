@@ -11,24 +11,24 @@ import (
 // directly, and each of its supernets is a prefix of terms.
 type networkCodec struct{}
 
-func (networkCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
-	terms.add(v.S)
+func (networkCodec) AddTerms(_ *types.Context, terms *Terms, v types.Datum) error {
+	terms.Add(v.S)
 	return nil
 }
 
-func (networkCodec) supports(operator string, _ *types.T) bool {
-	return isComparison(operator) || slices.Contains([]string{"&&", "<<", "<<=", ">>", ">>="}, operator)
+func (networkCodec) Supports(operator *types.Overload, _ *types.T) bool {
+	return IsComparison(operator.Name) || slices.Contains([]string{"&&", "<<", "<<=", ">>", ">>="}, operator.Name)
 }
 
-func (networkCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
-	if isComparison(operator) {
-		return compareTerms(operator, v.S), nil
+func (networkCodec) Query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	if IsComparison(operator) {
+		return CompareTerms(operator, v.S), nil
 	}
 	n := types.NetworkOf(v)
 	var spans []Span
 	if operator[0] != '<' {
 		for length := range n.Bits() + 1 {
-			spans = append(spans, prefixSpan(n.WithBits(length).Network().Datum().S))
+			spans = append(spans, PrefixSpan(n.WithBits(length).Network().Datum().S))
 		}
 	}
 	if operator[0] != '>' {
@@ -39,5 +39,5 @@ func (networkCodec) query(_ *types.Context, operator string, _ *types.T, v types
 		}
 		spans = append(spans, rangeSpan(first, prefixEnd(string(last))))
 	}
-	return anyOf(spans...), nil
+	return AnyOf(spans...), nil
 }

@@ -90,39 +90,39 @@ func levelTerm(level int, numbers ...uint64) string {
 	return string(term)
 }
 
-func (c rangeCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+func (c rangeCodec) AddTerms(ctx *types.Context, terms *Terms, v types.Datum) error {
 	ranges := v.Ranges()
 	if len(ranges) == 0 {
-		terms.add(emptyRangeTerm)
+		terms.Add(emptyRangeTerm)
 		return nil
 	}
 	low, high, err := c.extent(ctx, ranges)
-	terms.add(levelTerm((bits.Len64(high-low)+rangeLevelBits-1)/rangeLevelBits, low, high))
+	terms.Add(levelTerm((bits.Len64(high-low)+rangeLevelBits-1)/rangeLevelBits, low, high))
 	return err
 }
 
-func (c rangeCodec) supports(operator string, operand *types.T) bool {
+func (c rangeCodec) Supports(operator *types.Overload, operand *types.T) bool {
 	if operand.OID == c.subtype.OID {
-		return operator == "@>"
+		return operator.Name == "@>"
 	}
 	return (operand.Family == types.RangeFamily || operand.Family == types.MultirangeFamily) &&
-		slices.Contains([]string{"&&", "@>", "<@", "=", "<<", ">>", "&<", "&>", "-|-"}, operator)
+		slices.Contains([]string{"&&", "@>", "<@", "=", "<<", ">>", "&<", "&>", "-|-"}, operator.Name)
 }
 
-func (c rangeCodec) query(ctx *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
+func (c rangeCodec) Query(ctx *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
 	if operand.OID == c.subtype.OID {
 		at, err := c.coordinate(ctx, types.RangeBound{Value: v, Inclusive: true})
-		return anyOf(overlappingRanges(at, at)...), err
+		return AnyOf(overlappingRanges(at, at)...), err
 	}
 	ranges := v.Ranges()
 	if len(ranges) == 0 {
 		switch operator {
 		case "@>":
-			return everything, nil
+			return AllRows, nil
 		case "<@", "=":
-			return anyOf(termSpan(emptyRangeTerm)), nil
+			return AnyOf(TermSpan(emptyRangeTerm)), nil
 		}
-		return nothing, nil
+		return NoRows, nil
 	}
 	low, high, err := c.extent(ctx, ranges)
 	// Each operator implies that the column overlaps some interval.
@@ -130,7 +130,7 @@ func (c rangeCodec) query(ctx *types.Context, operator string, operand *types.T,
 	case "@>", "=":
 		high = low
 	case "<@":
-		return anyOf(append(overlappingRanges(low, high), termSpan(emptyRangeTerm))...), err
+		return AnyOf(append(overlappingRanges(low, high), TermSpan(emptyRangeTerm))...), err
 	case "<<":
 		low, high = 0, low
 	case "&<":
@@ -143,7 +143,7 @@ func (c rangeCodec) query(ctx *types.Context, operator string, operand *types.T,
 		const step = 2 // the distance between neighboring integers
 		low, high = low-min(low, step), high+min(math.MaxUint64-high, step)
 	}
-	return anyOf(overlappingRanges(low, high)...), err
+	return AnyOf(overlappingRanges(low, high)...), err
 }
 
 // overlappingRanges returns the spans of the ranges that overlap [low, high].

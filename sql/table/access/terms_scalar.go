@@ -14,11 +14,11 @@ import (
 // keyOf returns the B-tree key of a value, cut off just beyond the length of a term. Equal values have the same key,
 // and keys sort like their values.
 func keyOf(ctx *types.Context, t *types.T, v types.Datum) (string, error) {
-	return rowenc.KeyPrefix(ctx, t, v, maxTermBytes+1)
+	return rowenc.KeyPrefix(ctx, t, v, MaxTermBytes+1)
 }
 
-// hashOf returns the first n bytes, at most 8, of a hash of s.
-func hashOf(s string, n int) string {
+// HashOf returns the first n bytes, at most 8, of a hash of s.
+func HashOf(s string, n int) string {
 	var sum [8]byte
 	binary.BigEndian.PutUint64(sum[:], xxhash.Sum64String(s))
 	return string(sum[:n])
@@ -33,49 +33,52 @@ func (c hashCodec) term(ctx *types.Context, v types.Datum) (string, error) {
 	return string(h.Sum(nil)), err
 }
 
-func (c hashCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+func (c hashCodec) AddTerms(ctx *types.Context, terms *Terms, v types.Datum) error {
 	term, err := c.term(ctx, v)
-	terms.add(term)
+	terms.Add(term)
 	return err
 }
 
-func (hashCodec) supports(operator string, _ *types.T) bool { return operator == "=" }
+func (hashCodec) Supports(operator *types.Overload, _ *types.T) bool { return operator.Name == "=" }
 
-func (c hashCodec) query(ctx *types.Context, _ string, _ *types.T, v types.Datum) (Query, error) {
+func (c hashCodec) Query(ctx *types.Context, _ string, _ *types.T, v types.Datum) (Query, error) {
 	term, err := c.term(ctx, v)
-	return anyOf(termSpan(term)), err
+	return AnyOf(TermSpan(term)), err
 }
 
 // orderedCodec serves btree_gin, btree_gist, the minmax classes of BRIN, and SP-GiST on text. The only term of a value
 // is its B-tree key.
 type orderedCodec struct{ t *types.T }
 
-func (c orderedCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+func (c orderedCodec) AddTerms(ctx *types.Context, terms *Terms, v types.Datum) error {
 	key, err := keyOf(ctx, c.t, v)
-	terms.add(key)
+	terms.Add(key)
 	return err
 }
 
-func isComparison(operator string) bool {
+// IsComparison reports whether an operator has the name of a comparison that a range of terms can serve.
+func IsComparison(operator string) bool {
 	return slices.Contains([]string{"=", "<", "<=", ">", ">="}, operator)
 }
 
-func (orderedCodec) supports(operator string, _ *types.T) bool { return isComparison(operator) }
-
-func (c orderedCodec) query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
-	key, err := keyOf(ctx, c.t, v)
-	return compareTerms(operator, key), err
+func (orderedCodec) Supports(operator *types.Overload, _ *types.T) bool {
+	return IsComparison(operator.Name)
 }
 
-// compareTerms returns the query for a comparison, for a codec whose only term sorts like the value.
-func compareTerms(operator, term string) Query {
+func (c orderedCodec) Query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	key, err := keyOf(ctx, c.t, v)
+	return CompareTerms(operator, key), err
+}
+
+// CompareTerms returns the query for a comparison, for a codec whose only term sorts like the value.
+func CompareTerms(operator, term string) Query {
 	var s Span
-	switch exact := len(term) < maxTermBytes; {
+	switch exact := len(term) < MaxTermBytes; {
 	case operator == "=":
-		s = termSpan(term)
+		s = TermSpan(term)
 	case operator == "<" && exact:
 		if term == "" {
-			return nothing
+			return NoRows
 		}
 		s = rangeSpan("", term)
 	case operator == "<" || operator == "<=":
@@ -86,23 +89,23 @@ func compareTerms(operator, term string) Query {
 		s = rangeSpan(term, endOfTerms)
 	}
 	s.onlyTerm = true
-	return anyOf(s)
+	return AnyOf(s)
 }
 
-// measures accepts the types whose distance is the difference of their stored numbers.
-func (c orderedCodec) measures(operator string, operand *types.T) bool {
+// Measures accepts the types whose distance is the difference of their stored numbers.
+func (c orderedCodec) Measures(operator string, operand *types.T) bool {
 	return operator == "<->" && operand.OID == c.t.OID &&
 		(c.t.Family == types.IntFamily && !c.t.IsUnsigned() || c.t.Family == types.FloatFamily)
 }
 
-func (c orderedCodec) within(ctx *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
+func (c orderedCodec) Within(ctx *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
 	center := float64(v.I)
 	if c.t.Family == types.FloatFamily {
 		center = v.Float()
 	}
 	radius += (radius + math.Abs(center)) * roundingOf(c.t)
 	if !(math.Abs(center)+radius < 1<<62) {
-		return everything, nil
+		return AllRows, nil
 	}
 	low, high := types.Float(center-radius), types.Float(center+radius)
 	if c.t.Family == types.IntFamily {
@@ -110,10 +113,10 @@ func (c orderedCodec) within(ctx *types.Context, _ *types.T, v types.Datum, radi
 	}
 	start, err := keyOf(ctx, c.t, low)
 	if err != nil {
-		return nothing, err
+		return NoRows, err
 	}
 	end, err := keyOf(ctx, c.t, high)
-	return anyOf(rangeSpan(start, successor(end))), err
+	return AnyOf(rangeSpan(start, successor(end))), err
 }
 
 // roundingOf bounds the relative error of a distance between values of type t.
@@ -124,15 +127,15 @@ func roundingOf(t *types.T) float64 {
 	return 1e-15
 }
 
-func (c orderedCodec) widen(_ *types.T, _ types.Datum, radius float64) float64 {
+func (c orderedCodec) Widen(_ *types.T, _ types.Datum, radius float64) float64 {
 	if c.t.Family == types.FloatFamily {
-		return grow(radius, 1e-6)
+		return Grow(radius, 1e-6)
 	}
-	return grow(radius, 4)
+	return Grow(radius, 4)
 }
 
-// grow returns the radius that follows a smaller one in a geometric series that starts at first.
-func grow(radius, first float64) float64 {
+// Grow returns the radius that follows a smaller one in a geometric series that starts at first.
+func Grow(radius, first float64) float64 {
 	if radius > 1<<62 {
 		return math.Inf(1)
 	}

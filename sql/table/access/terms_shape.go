@@ -17,7 +17,7 @@ import (
 // where the level is the number of base-4 digits in the longer side. The corners that lie in one cell of a quadtree are
 // adjacent in Z-order, so a search covers its window with a few spans for each level.
 type shapeCodec struct {
-	*boxSearch
+	*BoxSearch
 	t *types.T
 }
 
@@ -67,7 +67,8 @@ func spreadBits(v uint32) uint64 {
 
 func (b gridBox) longerSide() uint32 { return max(b.high[0]-b.low[0], b.high[1]-b.low[1]) }
 
-func boxTerm(box geometry.Box) string {
+// BoxTerm returns the term of a bounding box, which a BoxSearch can find.
+func BoxTerm(box geometry.Box) string {
 	b, ok := gridBoxOf(box)
 	if !ok {
 		return undefinedShapeTerm
@@ -81,8 +82,8 @@ func (b gridBox) overlapsTerm(low, high uint64) bool {
 		low>>1&0x5555555555555555 <= spreadBits(b.high[0]) && low&0x5555555555555555 <= spreadBits(b.high[1])
 }
 
-func (c shapeCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
-	terms.add(boxTerm(geometry.BoundingBox(c.t.Name, v.S)))
+func (c shapeCodec) AddTerms(_ *types.Context, terms *Terms, v types.Datum) error {
+	terms.Add(BoxTerm(geometry.BoundingBox(c.t.Name, v.S)))
 	return nil
 }
 
@@ -90,18 +91,18 @@ func hasBoundingBox(t *types.T) bool {
 	return t.IsGeometric() && slices.Contains([]string{"point", "box", "polygon", "circle"}, t.Name)
 }
 
-func (shapeCodec) supports(operator string, operand *types.T) bool {
+func (shapeCodec) Supports(operator *types.Overload, operand *types.T) bool {
 	return hasBoundingBox(operand) && slices.Contains(
-		[]string{"&&", "@>", "<@", "~=", "<<", "&<", ">>", "&>", "<<|", "&<|", "|>>", "|&>", "<^", ">^"}, operator)
+		[]string{"&&", "@>", "<@", "~=", "<<", "&<", ">>", "&>", "<<|", "&<|", "|>>", "|&>", "<^", ">^"}, operator.Name)
 }
 
-func (c shapeCodec) query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
-	return c.overlapping(windowFor(operator, geometry.BoundingBox(operand.Name, v.S)), 0), nil
+func (c shapeCodec) Query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
+	return c.Overlapping(WindowFor(operator, geometry.BoundingBox(operand.Name, v.S)), 0), nil
 }
 
-// windowFor returns the window that a box overlaps if it has an operator's relation to b. That is b itself, or a
+// WindowFor returns the window that a box overlaps if it has an operator's relation to b. That is b itself, or a
 // half-plane beside it.
-func windowFor(operator string, b geometry.Box) geometry.Box {
+func WindowFor(operator string, b geometry.Box) geometry.Box {
 	if _, ok := gridBoxOf(b); !ok {
 		return b
 	}
@@ -123,23 +124,23 @@ func windowFor(operator string, b geometry.Box) geometry.Box {
 	return window
 }
 
-func (shapeCodec) measures(operator string, operand *types.T) bool {
+func (shapeCodec) Measures(operator string, operand *types.T) bool {
 	return operator == "<->" && hasBoundingBox(operand)
 }
 
-func (c shapeCodec) within(_ *types.Context, operand *types.T, v types.Datum, radius float64) (Query, error) {
-	return c.overlapping(geometry.BoundingBox(operand.Name, v.S), radius), nil
+func (c shapeCodec) Within(_ *types.Context, operand *types.T, v types.Datum, radius float64) (Query, error) {
+	return c.Overlapping(geometry.BoundingBox(operand.Name, v.S), radius), nil
 }
 
-func (shapeCodec) widen(operand *types.T, v types.Datum, radius float64) float64 {
-	return widenAround(geometry.BoundingBox(operand.Name, v.S), radius)
+func (shapeCodec) Widen(operand *types.T, v types.Datum, radius float64) float64 {
+	return WidenAround(geometry.BoundingBox(operand.Name, v.S), radius)
 }
 
-// widenAround grows a radius from a first value that suits the magnitude of a box's coordinates.
-func widenAround(b geometry.Box, radius float64) float64 {
+// WidenAround grows a radius from a first value that suits the magnitude of a box's coordinates.
+func WidenAround(b geometry.Box, radius float64) float64 {
 	magnitude := max(math.Abs(b.Low.X), math.Abs(b.Low.Y), 1)
 	if math.IsNaN(magnitude) {
 		return math.Inf(1)
 	}
-	return grow(radius, magnitude/(1<<14))
+	return Grow(radius, magnitude/(1<<14))
 }

@@ -1,214 +1,111 @@
 package access
 
 import (
-	"encoding/binary"
-	"math"
-
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/extension/pgvector"
 )
 
-// A vector index divides the vectors into partitions around centroids, which k-means has chosen from a sample of the
-// table (vector_training.go). The term of a vector is the number of its nearest centroid, unless it is an outlier. An
-// index that has no centroids yet has no entries. The value of an entry lets a search rank it without reading its row:
-//
-//	vector, halfvec   the error of quantization as a float32, and the quantized difference from the centroid
-//	sparsevec, bit    the whole value
-//
-// All nodes must compute the same entry for a row. The code that does so therefore converts each product explicitly,
-// which keeps the compiler from fusing it with an addition on some processors.
-
-// outliers is the number of the partition for the vectors that lie beyond the radius of their nearest centroid. The
-// centroids say little about where such a vector's neighbors are, so every search reads it. Its centroid is the mean.
-const outliers = -1
-
-// rounding is an allowance for the relative error of a sum in single precision.
-const rounding = 4e-6
-
-// quantized is a vector in compact form: a scale as a float32, followed by one signed byte per dimension.
-type quantized []byte
-
-func appendQuantized(b []byte, p []float32) []byte {
-	scale := largestMagnitude(p) / math.MaxInt8
-	b = binary.BigEndian.AppendUint32(b, math.Float32bits(scale))
-	for _, c := range p {
-		b = append(b, byte(roundQuotient(c, scale, math.MaxInt8)))
-	}
-	return b
+// A VectorMethod is an access method for approximate nearest-neighbor searches. Its indexes divide the values into
+// partitions around catalog.Centroids. A row has at most one entry, whose term names its partition and whose value
+// tells its distance approximately.
+type VectorMethod interface {
+	// CheckColumn returns 0A000, 22023 or 54000 if the method cannot index a column of type t.
+	CheckColumn(t *types.T) error
+	// CheckParameters returns 22023 if the storage parameters of a new index contradict each other.
+	CheckParameters(parameters []string) error
+	// Open returns the VectorIndex of ix, whose column has the class c.
+	Open(c *Class, ix *catalog.Index) VectorIndex
 }
 
-func largestMagnitude(p []float32) (largest float32) {
-	for _, c := range p {
-		largest = max(largest, c, -c)
-	}
-	return largest
+// A VectorIndex interprets the values and the entries of one index. It is not safe for concurrent use.
+type VectorIndex interface {
+	// Entry returns the term and the value of the entry for v, which is not NULL, or an empty term if it has none. It
+	// may overwrite buffer. The error is 54000 if v is too large.
+	Entry(buffer []byte, v types.Datum) (term string, value []byte, err error)
+	// Search begins a search for the wanted number of rows that are nearest to v, which is not NULL. spanOf returns
+	// the span of a term. Search returns nil if the index cannot help.
+	Search(ctx *types.Context, v types.Datum, wanted int, spanOf func(term string) *Span) VectorSearch
+	// NewTrainer returns a Trainer, whose results depend only on the rows and their order. valueOf returns the value
+	// that the index has for a row, or NULL.
+	NewTrainer(valueOf func(row []types.Datum) types.Datum) Trainer
 }
 
-// roundQuotient returns the integer nearest to c / scale, or 0 if that is undefined or exceeds limit.
-func roundQuotient(c, scale float32, limit float64) int32 {
-	if n := math.Round(float64(c) / float64(scale)); math.Abs(n) <= limit {
-		return int32(n)
-	}
-	return 0
+// A VectorSearch decides which partitions one search reads, and interprets their entries.
+type VectorSearch interface {
+	// IsExhausted reports whether all partitions have been read.
+	IsExhausted() bool
+	// HasReadEnough reports whether the remaining partitions are unlikely to have any of the nearest rows. farthest is
+	// the distance of the last wanted row so far, which a filter can make larger than the entries suggest, or infinity.
+	HasReadEnough(farthest float64) bool
+	// NextPartition returns the span of the next partition, whose entries the caller must pass to Measure. The search
+	// must not be exhausted.
+	NextPartition() *Span
+	// Measure returns a lower bound of the distance of the row whose entry has a value, in the unit of the operator. It
+	// returns XX001 for a damaged entry.
+	Measure(value []byte) (float64, error)
 }
 
-func (q quantized) scale() float32 { return math.Float32frombits(binary.BigEndian.Uint32(q)) }
-
-func (q quantized) digits() []byte { return q[4:] }
-
-func (q quantized) subtractFrom(p []float32) {
-	scale := q.scale()
-	for d, digit := range q.digits() {
-		p[d] -= float32(scale * signed[digit])
-	}
+// A Trainer chooses the centroids of a vector index from a sample of the table's rows.
+type Trainer interface {
+	// Add offers a row, which must have its computed columns, for the sample. It fails with 53200 if the sample does
+	// not fit in memory.
+	Add(ctx *types.Context, row []types.Datum) error
+	// Centroids returns new centroids, or nil if there are fewer than MinTrainingRows vectors.
+	Centroids(ctx *types.Context) (*catalog.Centroids, error)
+	// IsStale reports whether the index should be rebuilt, because its centroids do not suit the rows.
+	IsStale(ctx *types.Context) (bool, error)
 }
 
-// vectorIndex assigns vectors to the partitions of one index.
-type vectorIndex struct {
-	metric
-	centroids *catalog.Centroids // nil if the index has not been trained
-	// squares holds the squared length of each centroid, relative to the mean. It is computed on first use.
-	squares []float64
+// MinTrainingRows is the number of vectors below which an index gets no centroids. A scan of so few is fast.
+const MinTrainingRows = 1000
+
+// MayBeStale reports whether ix is a vector index whose table has changed enough since it was last checked with
+// Trainer.IsStale.
+func MayBeStale(ix *catalog.Index, counters *catalog.RowCounters) bool {
+	return MethodOf(ix).IsVector() && counters.Live >= MinTrainingRows && counters.Unchecked > counters.Live/10
 }
 
-func newVectorIndex(c *Class, centroids *catalog.Centroids) *vectorIndex {
-	return &vectorIndex{metric: metricOf(c), centroids: centroids}
-}
-
-func (x *vectorIndex) dimensions() int { return len(x.centroids.Mean) }
-
-func (x *vectorIndex) partitions() int { return len(x.centroids.Offsets) / (4 + x.dimensions()) }
-
-// offset returns the difference between centroid i and the mean.
-func (x *vectorIndex) offset(i int) quantized {
-	size := 4 + x.dimensions()
-	return x.centroids.Offsets[i*size : (i+1)*size]
-}
-
-// residual returns the difference between p and centroid i.
-func (x *vectorIndex) residual(p []float32, i int) []float32 {
-	r := make([]float32, len(p))
-	for d := range r {
-		r[d] = p[d] - x.centroids.Mean[d]
-	}
-	if i != outliers {
-		x.offset(i).subtractFrom(r)
-	}
-	return r
-}
-
-// products calls visit with the inner product of p and each centroid's offset. It multiplies integers, for speed.
-func (x *vectorIndex) products(p []float32, visit func(i int, product float64)) {
-	scale, digits := largestMagnitude(p)/math.MaxInt16, make([]int32, len(p))
-	for d, c := range p {
-		digits[d] = roundQuotient(c, scale, math.MaxInt16)
-	}
-	for i := range x.partitions() {
-		offset := x.offset(i)
-		scales := float64(float64(scale) * float64(offset.scale()))
-		visit(i, float64(float64(integerProduct(digits, offset.digits()))*scales))
-	}
-}
-
-func integerProduct(a []int32, b []byte) (sum int64) {
-	for ; len(a) >= 4 && len(b) >= 4; a, b = a[4:], b[4:] {
-		sum += int64(a[0]*int32(int8(b[0])) + a[1]*int32(int8(b[1])) + a[2]*int32(int8(b[2])) + a[3]*int32(int8(b[3])))
-	}
-	for i := range a {
-		sum += int64(a[i] * int32(int8(b[i])))
-	}
-	return sum
-}
-
-// squaredDistances calls visit with the squared Euclidean distance from p to each centroid.
-func (x *vectorIndex) squaredDistances(p []float32, visit func(i int, distance float64)) {
-	for i := len(x.squares); i < x.partitions(); i++ {
-		sum, scale := 0, float64(x.offset(i).scale())
-		for _, digit := range x.offset(i).digits() {
-			sum += int(int8(digit)) * int(int8(digit))
-		}
-		x.squares = append(x.squares, float64(float64(sum)*float64(scale*scale)))
-	}
-	centered, square := make([]float32, len(p)), 0.0
-	for d := range p {
-		centered[d] = p[d] - x.centroids.Mean[d]
-		square += float64(float64(centered[d]) * float64(centered[d]))
-	}
-	x.products(centered, func(i int, product float64) { visit(i, square+x.squares[i]-float64(2*product)) })
-}
-
-// nearestCentroid also returns the squared distance.
-func (x *vectorIndex) nearestCentroid(p []float32) (nearest int, least float64) {
-	least = math.Inf(1)
-	x.squaredDistances(p, func(i int, distance float64) {
-		if distance < least {
-			nearest, least = i, distance
-		}
-	})
-	return nearest, least
-}
-
-func (x *vectorIndex) partitionOf(p []float32) int {
-	i, distance := x.nearestCentroid(p)
-	if distance > x.centroids.SquaredRadii[i] {
-		return outliers
-	}
-	return i
-}
-
-func partitionTerm(i int) string { return string([]byte{byte(i>>8) + 1, byte(i)}) }
-
-// indexedPoint is like point, but returns nil for any value that has no entry.
-func (x *vectorIndex) indexedPoint(v types.Datum) []float32 {
-	if v.Null || x.centroids == nil || x.dimensionsOf(v) != x.centroids.Dimensions {
+// CheckParameters returns 22023 if the storage parameters of a new index contradict each other.
+func (m *Method) CheckParameters(parameters []string) error {
+	if !m.IsVector() {
 		return nil
 	}
-	return x.point(v)
+	return m.Vector.CheckParameters(parameters)
 }
 
 // vectorEntry visits the entry of the row x.row in a vector index, if it has one.
 func (x *Index) vectorEntry(row []types.Datum, visit func(key, value []byte) error) error {
 	v := x.valueOf(0, row)
-	if !v.Null && x.vector.isSparse() && pgvector.Sparse.Elements(v.S) > maxIndexedElements {
-		return pgerror.Newf(pgerror.ProgramLimitExceeded,
-			"sparsevec cannot have more than %d non-zero elements for hnsw index", maxIndexedElements)
-	}
-	p := x.vector.indexedPoint(v)
-	if p == nil {
+	if v.Null {
 		return nil
 	}
-	partition := x.vector.partitionOf(p)
-	switch {
-	case x.vector.isBinary():
-		x.value = pgvector.AppendBits(x.value[:0], v.S)
-	case x.vector.isSparse():
-		x.value = append(x.value[:0], v.S...)
-	default:
-		x.value = x.vector.denseValue(x.value, p, partition)
+	term, value, err := x.vector.Entry(x.value, v)
+	if err != nil || term == "" {
+		return err
 	}
-	x.key = x.appendList(x.key[:0], 0)
-	return visit(x.entryKey(len(x.key), []byte(partitionTerm(partition))), x.value)
+	x.key, x.value = x.appendList(x.key[:0], 0), value
+	return visit(x.entryKey(len(x.key), []byte(term)), value)
 }
 
-// denseValue returns the value of the entry for p in a partition. It overwrites buffer.
-func (x *vectorIndex) denseValue(buffer []byte, p []float32, partition int) []byte {
-	r := x.residual(p, partition)
-	value := appendQuantized(append(buffer[:0], 0, 0, 0, 0), r)
-	quantized(value[4:]).subtractFrom(r)
-	deviation := x.length(r) + float64(rounding*(x.length(p)+x.length(x.centroids.Mean)))
-	binary.BigEndian.PutUint32(value, math.Float32bits(float32(deviation)))
-	return value
+// SearchVectors begins a search of a vector index for the wanted number of rows that are nearest to v. It returns nil
+// if the index cannot help.
+func (x *Index) SearchVectors(ctx *types.Context, v types.Datum, wanted int) (VectorSearch, error) {
+	if x.err != nil || v.Null {
+		return nil, x.err
+	}
+	list := string(x.appendList(nil, 0))
+	return x.vector.Search(ctx, v, wanted, func(term string) *Span { return &Span{start: term, list: list} }), nil
 }
 
-// length returns the norm that bounds how much a change by p can alter a distance.
-func (x *vectorIndex) length(p []float32) (sum float64) {
-	if x.measure != pgvector.Taxicab {
-		return pgvector.Dense(p).Norm()
+// NewTrainer returns a Trainer for a vector index.
+func (x *Index) NewTrainer() (Trainer, error) {
+	if x.err != nil {
+		return nil, x.err
 	}
-	for _, c := range p {
-		sum += math.Abs(float64(c))
-	}
-	return sum
+	return x.vector.NewTrainer(func(row []types.Datum) types.Datum {
+		if !x.HasEntryFor(row) {
+			return types.DNull
+		}
+		return x.valueOf(0, row)
+	}), nil
 }

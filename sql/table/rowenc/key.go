@@ -12,7 +12,6 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/extension/ltree"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -88,7 +87,7 @@ func KeyIsLossy(t *types.T) bool {
 }
 
 // AppendKey appends the order-preserving encoding of d, a value of type t. NULLs sort last in ascending order, and
-// first in descending order. The order of an ltree is preserved only if t has LabelKeys.
+// first in descending order. A types.Order is preserved only if t has OrderedKeys.
 //
 // Collated strings are abbreviated once the encoding exceeds sortkey.MaxKeyBytes. Such a key is too long to be stored,
 // but it still has the right order among stored keys, and equals only the keys of equal values. A nondeterministic
@@ -127,12 +126,11 @@ func (k keyEncoder) append(b []byte, t *types.T, d types.Datum, descending bool)
 			})
 		case types.TidOID:
 			return appendTIDKey(b, d, descending), nil
-		case types.LtreeOID:
-			if t.LabelKeys {
-				d.S = ltree.Key(d.S)
-			}
 		case oidBPChar:
 			d.S = strings.TrimRight(d.S, " ")
+		}
+		if t.OrderedKeys {
+			d.S = t.Order().Key(d.S)
 		}
 		if t.SortKey != nil && t.Collation.IsLinguistic() {
 			return k.appendCollated(b, t.Collation, t.CollatedText(d.S), descending)
@@ -248,8 +246,8 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 		if t.SortKey != nil {
 			v = sortkey.Value(v)
 		}
-		if t.LabelKeys {
-			return rest, types.String(ltree.FromKey(string(v))), err
+		if t.OrderedKeys {
+			return rest, types.String(t.Order().FromKey(string(v))), err
 		}
 		if t.OID == oidBPChar && t.Typmod >= 4 {
 			return rest, types.String(padded(v, int(t.Typmod)-4)), err

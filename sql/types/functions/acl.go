@@ -108,7 +108,7 @@ func explodeACL(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		}
 		return types.Parse(ctx, types.Regrole, name)
 	}
-	rows := &sliceRows{}
+	rows := &SliceRows{}
 	for _, item := range a[0].Array().Elems {
 		if item.Null {
 			return nil, pgerror.New(pgerror.NullValueNotAllowed, "ACL arrays must not contain null values")
@@ -126,7 +126,7 @@ func explodeACL(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		for _, p := range aclPrivileges {
 			if i := strings.IndexByte(parts[2], p.letter); i >= 0 {
 				grantable := types.Bool(strings.HasPrefix(parts[2][i+1:], "*"))
-				rows.rows = append(rows.rows, []types.Datum{grantor, grantee, types.String(p.name), grantable})
+				rows.Rows = append(rows.Rows, []types.Datum{grantor, grantee, types.String(p.name), grantable})
 			}
 		}
 	}

@@ -12,65 +12,65 @@ import (
 // datumBytes is the size of a Datum, excluding the memory that it points to.
 const datumBytes = types.DatumBytes
 
-// always adapts an accumulator constructor that does not depend on the argument types.
-func always(f func() types.Accumulator) func([]*types.T, *types.T) func() types.Accumulator {
+// Always adapts an accumulator constructor that does not depend on the argument types.
+func Always(f func() types.Accumulator) func([]*types.T, *types.T) func() types.Accumulator {
 	return func([]*types.T, *types.T) func() types.Accumulator { return f }
 }
 
-func defineAggregates(d definitions) {
-	d.aggregateNulls("count()", always(func() types.Accumulator { return &count{} }))
-	d.aggregate("count(any)", always(func() types.Accumulator { return &count{} }))
+func defineAggregates(d Definitions) {
+	d.AggregateNulls("count()", Always(func() types.Accumulator { return &count{} }))
+	d.Aggregate("count(any)", Always(func() types.Accumulator { return &count{} }))
 	for _, t := range []string{"int2", "int4"} {
-		d.aggregate("sum("+t+")", always(func() types.Accumulator { return &integerSum{} }))
-		d.aggregate("avg("+t+")", always(func() types.Accumulator {
+		d.Aggregate("sum("+t+")", Always(func() types.Accumulator { return &integerSum{} }))
+		d.Aggregate("avg("+t+")", Always(func() types.Accumulator {
 			return &decimalSum{average: true, integers: true}
 		}))
 	}
-	d.aggregate("sum(int8)", always(func() types.Accumulator { return &decimalSum{integers: true} }))
-	d.aggregate("avg(int8)", always(func() types.Accumulator { return &decimalSum{average: true, integers: true} }))
-	d.aggregate("sum(numeric)", always(func() types.Accumulator { return &decimalSum{} }))
-	d.aggregate("avg(numeric)", always(func() types.Accumulator { return &decimalSum{average: true} }))
+	d.Aggregate("sum(int8)", Always(func() types.Accumulator { return &decimalSum{integers: true} }))
+	d.Aggregate("avg(int8)", Always(func() types.Accumulator { return &decimalSum{average: true, integers: true} }))
+	d.Aggregate("sum(numeric)", Always(func() types.Accumulator { return &decimalSum{} }))
+	d.Aggregate("avg(numeric)", Always(func() types.Accumulator { return &decimalSum{average: true} }))
 	neutral := math.Copysign(0, -1) // Adding -0 to 0 would give 0.
-	d.aggregate("sum(float8)", always(func() types.Accumulator { return &floatSum{sum: neutral} }))
-	d.aggregate("sum(float4)", always(func() types.Accumulator { return &floatSum{sum: neutral, single: true} }))
-	d.aggregate("avg(float8)", always(func() types.Accumulator { return &floatSum{average: true} }))
-	d.aggregate("avg(float4)", always(func() types.Accumulator { return &floatSum{average: true} }))
-	d.aggregate("sum(interval)", always(func() types.Accumulator { return &intervalSum{} }))
-	d.aggregate("avg(interval)", always(func() types.Accumulator { return &intervalSum{average: true} }))
+	d.Aggregate("sum(float8)", Always(func() types.Accumulator { return &floatSum{sum: neutral} }))
+	d.Aggregate("sum(float4)", Always(func() types.Accumulator { return &floatSum{sum: neutral, single: true} }))
+	d.Aggregate("avg(float8)", Always(func() types.Accumulator { return &floatSum{average: true} }))
+	d.Aggregate("avg(float4)", Always(func() types.Accumulator { return &floatSum{average: true} }))
+	d.Aggregate("sum(interval)", Always(func() types.Accumulator { return &intervalSum{} }))
+	d.Aggregate("avg(interval)", Always(func() types.Accumulator { return &intervalSum{average: true} }))
 	for _, name := range []string{
 		"int2", "int4", "int8", "oid", "float4", "float8", "numeric", "date", "time", "timetz", "timestamp",
-		"timestamptz", "interval", "text", "bpchar", "tid", "pg_lsn", "xid8", "inet", "money", "anyarray", "citext",
+		"timestamptz", "interval", "text", "bpchar", "tid", "pg_lsn", "xid8", "inet", "money", "anyarray",
 		"bytea", "record",
 	} {
 		for aggregate, sign := range map[string]int{"min": -1, "max": 1} {
-			d.aggregate(aggregate+"("+name+")", func(args []*types.T, _ *types.T) func() types.Accumulator {
+			d.Aggregate(aggregate+"("+name+")", func(args []*types.T, _ *types.T) func() types.Accumulator {
 				t := args[0]
 				return func() types.Accumulator { return &extremum{t: t, sign: sign} }
 			})
 		}
 	}
 	for _, name := range []string{"bool_and", "every"} {
-		d.aggregate(name+"(bool)", always(func() types.Accumulator {
+		d.Aggregate(name+"(bool)", Always(func() types.Accumulator {
 			return &bitFold{fold: func(a, b int64) int64 { return a & b }}
 		}))
 	}
-	d.aggregate("any_value(anyelement)", always(func() types.Accumulator { return &firstValue{types.DNull} }))
-	d.aggregate("bool_or(bool)", always(func() types.Accumulator {
+	d.Aggregate("any_value(anyelement)", Always(func() types.Accumulator { return &firstValue{types.DNull} }))
+	d.Aggregate("bool_or(bool)", Always(func() types.Accumulator {
 		return &bitFold{fold: func(a, b int64) int64 { return a | b }}
 	}))
 	for _, t := range []string{"int2", "int4", "int8"} {
-		d.aggregate("bit_and("+t+")", always(func() types.Accumulator {
+		d.Aggregate("bit_and("+t+")", Always(func() types.Accumulator {
 			return &bitFold{fold: func(a, b int64) int64 { return a & b }}
 		}))
-		d.aggregate("bit_or("+t+")", always(func() types.Accumulator {
+		d.Aggregate("bit_or("+t+")", Always(func() types.Accumulator {
 			return &bitFold{fold: func(a, b int64) int64 { return a | b }}
 		}))
-		d.aggregate("bit_xor("+t+")", always(func() types.Accumulator {
+		d.Aggregate("bit_xor("+t+")", Always(func() types.Accumulator {
 			return &bitFold{fold: func(a, b int64) int64 { return a ^ b }}
 		}))
 	}
-	d.aggregateNulls("string_agg(text,text)", always(func() types.Accumulator { return &textJoin{} }))
-	d.aggregateNulls("string_agg(bytea,bytea)", always(func() types.Accumulator { return &textJoin{} }))
+	d.AggregateNulls("string_agg(text,text)", Always(func() types.Accumulator { return &textJoin{} }))
+	d.AggregateNulls("string_agg(bytea,bytea)", Always(func() types.Accumulator { return &textJoin{} }))
 	defineCollections(d)
 }
 

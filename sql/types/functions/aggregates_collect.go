@@ -13,12 +13,12 @@ func errBigintRange() error {
 }
 
 // defineCollections defines the aggregates that collect values into arrays or JSON.
-func defineCollections(d definitions) {
-	d.aggregateNulls("array_agg(anynonarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
+func defineCollections(d Definitions) {
+	d.AggregateNulls("array_agg(anynonarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
 		t := args[0]
 		return func() types.Accumulator { return &arrayCollection{element: t.WithTypmod(-1)} }
 	})
-	d.aggregateNulls("array_agg(anyarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
+	d.AggregateNulls("array_agg(anyarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
 		t := elementType(args[0])
 		return func() types.Accumulator { return &arrayCollection{element: t, nested: args[0]} }
 	})
@@ -28,11 +28,11 @@ func defineCollections(d definitions) {
 			prefix = "jsonb"
 		}
 		for suffix, strict := range map[string]bool{"": false, "_strict": true} {
-			d.aggregateNulls(prefix+"_agg"+suffix+"(anyelement)", jsonCollection{binary: binary, strict: strict}.bind)
+			d.AggregateNulls(prefix+"_agg"+suffix+"(anyelement)", jsonCollection{binary: binary, strict: strict}.bind)
 			object := jsonObjectCollection{binary: binary, strict: strict}
-			d.aggregateNulls(prefix+"_object_agg"+suffix+"(any,any)", object.bind)
+			d.AggregateNulls(prefix+"_object_agg"+suffix+"(any,any)", object.bind)
 			object.unique = true
-			d.aggregateNulls(prefix+"_object_agg_unique"+suffix+"(any,any)", object.bind)
+			d.AggregateNulls(prefix+"_object_agg_unique"+suffix+"(any,any)", object.bind)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 // defineOrderedSets defines the ordered-set aggregates. For each row, their accumulators receive the direct arguments
 // followed by the aggregated one. The executor has already sorted the rows by the WITHIN GROUP clause.
-func defineOrderedSets(d definitions) {
-	d.aggregate("mode(anyelement)", func(args []*types.T, _ *types.T) func() types.Accumulator {
+func defineOrderedSets(d Definitions) {
+	d.Aggregate("mode(anyelement)", func(args []*types.T, _ *types.T) func() types.Accumulator {
 		t := args[0]
 		return func() types.Accumulator { return &mode{t: t} }
 	})
@@ -22,7 +22,7 @@ func defineOrderedSets(d definitions) {
 		}
 		for _, element := range elements {
 			for _, fractions := range []string{"float8", "_float8"} {
-				d.aggregate(name+"("+fractions+","+element+")",
+				d.Aggregate(name+"("+fractions+","+element+")",
 					func(args []*types.T, _ *types.T) func() types.Accumulator {
 						t := args[1]
 						return func() types.Accumulator {
@@ -36,7 +36,7 @@ func defineOrderedSets(d definitions) {
 
 // defineHypotheticalSets defines the hypothetical-set aggregates, which compute the rank that a row would have in the
 // group.
-func defineHypotheticalSets(d definitions) {
+func defineHypotheticalSets(d Definitions) {
 	for name, result := range map[string]func(h *hypothetical) types.Datum{
 		"rank":       func(h *hypothetical) types.Datum { return types.Int(h.before + 1) },
 		"dense_rank": func(h *hypothetical) types.Datum { return types.Int(h.groups + 1) },
@@ -47,7 +47,7 @@ func defineHypotheticalSets(d definitions) {
 			return types.Float(float64(h.before+h.peers+1) / float64(h.rows+1))
 		},
 	} {
-		d.add(name+"(any)", types.Overload{Kind: types.AggregateFunction, CalledOnNull: true,
+		d.Add(name+"(any)", types.Overload{Kind: types.AggregateFunction, CalledOnNull: true,
 			Hypothetical: func(args []*types.T, order []types.Direction) func() types.Accumulator {
 				return func() types.Accumulator { return &hypothetical{args: args, order: order, result: result} }
 			}})

@@ -18,22 +18,22 @@ var deviations = map[string]deviation{
 	"stddev": {sample: true, root: true}, "stddev_samp": {sample: true, root: true}, "stddev_pop": {root: true},
 }
 
-func defineStatistics(d definitions) {
+func defineStatistics(d Definitions) {
 	for name, kind := range deviations {
 		for _, t := range []string{"int2", "int4", "int8"} {
-			d.aggregate(name+"("+t+")", always(func() types.Accumulator {
+			d.Aggregate(name+"("+t+")", Always(func() types.Accumulator {
 				return &decimalDeviation{deviation: kind, integers: true}
 			}))
 		}
-		d.aggregate(name+"(numeric)", always(func() types.Accumulator { return &decimalDeviation{deviation: kind} }))
+		d.Aggregate(name+"(numeric)", Always(func() types.Accumulator { return &decimalDeviation{deviation: kind} }))
 		for _, t := range []string{"float4", "float8"} {
-			d.aggregate(name+"("+t+")", always(func() types.Accumulator { return &floatDeviation{deviation: kind} }))
+			d.Aggregate(name+"("+t+")", Always(func() types.Accumulator { return &floatDeviation{deviation: kind} }))
 		}
 	}
 	pair := func(name string, result func(r *regression) (float64, bool)) {
-		d.aggregate(name+"(float8,float8)", always(func() types.Accumulator { return &regression{result: result} }))
+		d.Aggregate(name+"(float8,float8)", Always(func() types.Accumulator { return &regression{result: result} }))
 	}
-	d.aggregate("regr_count(float8,float8)", always(func() types.Accumulator { return &count{} }))
+	d.Aggregate("regr_count(float8,float8)", Always(func() types.Accumulator { return &count{} }))
 	pair("corr", func(r *regression) (float64, bool) {
 		if r.n < 1 || r.sxx == 0 || r.syy == 0 {
 			return 0, false

@@ -19,15 +19,15 @@ func errArraySize() error {
 	return pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maximumArraySize)
 }
 
-func defineArrays(d definitions) {
-	d.scalar("array_ndims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineArrays(d Definitions) {
+	d.Scalar("array_ndims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		dims, _ := a[0].ArrayShape()
 		if len(dims) == 0 {
 			return types.DNull, nil
 		}
 		return types.Int(int64(len(dims))), nil
 	})
-	d.scalar("array_dims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("array_dims(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		dims, bounds := a[0].ArrayShape()
 		if len(dims) == 0 {
 			return types.DNull, nil
@@ -49,10 +49,10 @@ func defineArrays(d definitions) {
 			return types.Int(int64(f(dims[n-1], bounds[n-1]))), nil
 		}
 	}
-	d.scalar("array_length(anyarray,int4)", dimension(func(length, _ int32) int32 { return length }))
-	d.scalar("array_lower(anyarray,int4)", dimension(func(_, bound int32) int32 { return bound }))
-	d.scalar("array_upper(anyarray,int4)", dimension(func(length, bound int32) int32 { return bound + length - 1 }))
-	d.scalar("cardinality(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("array_length(anyarray,int4)", dimension(func(length, _ int32) int32 { return length }))
+	d.Scalar("array_lower(anyarray,int4)", dimension(func(_, bound int32) int32 { return bound }))
+	d.Scalar("array_upper(anyarray,int4)", dimension(func(length, bound int32) int32 { return bound + length - 1 }))
+	d.Scalar("cardinality(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		dims, _ := a[0].ArrayShape()
 		count := int64(min(len(dims), 1))
 		for _, length := range dims {
@@ -73,8 +73,8 @@ func elementType(t *types.T) *types.T {
 	return t.Elem
 }
 
-func defineArrayEdits(d definitions) {
-	d.scalar("trim_array(anyarray,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineArrayEdits(d Definitions) {
+	d.Scalar("trim_array(anyarray,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		array, n := a[0].Array(), a[1].I
 		length := int64(0)
 		if len(array.Dims) > 0 {
@@ -198,7 +198,7 @@ func defineArrayEdits(d definitions) {
 		}
 		return types.ArrayOf(out), nil
 	}
-	d.bind("array_fill(anyelement,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("array_fill(anyelement,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null {
 				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
@@ -207,7 +207,7 @@ func defineArrayEdits(d definitions) {
 			return fill(ctx, args[0], a, nil)
 		}
 	})
-	d.bind("array_fill(anyelement,_int4,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("array_fill(anyelement,_int4,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null || a[2].Null {
 				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
@@ -220,8 +220,8 @@ func defineArrayEdits(d definitions) {
 
 // search is like bind, for a function that compares the elements of its first argument with a value. It checks that the
 // element type has an equality operator.
-func (d definitions) search(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
-	d.bind(signature, func(args []*types.T, ret *types.T) types.EvalFunc {
+func (d Definitions) search(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
+	d.Bind(signature, func(args []*types.T, ret *types.T) types.EvalFunc {
 		eval, missing := bind(args, ret), elementType(args[0]).RequireEquality()
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if missing != nil && !a[0].Null && len(a[0].Array().Elems) > 0 {
@@ -250,7 +250,7 @@ func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	return err == nil && order == 0
 }
 
-func defineArraySearch(d definitions) {
+func defineArraySearch(d Definitions) {
 	position := func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -329,7 +329,7 @@ func splitText(ctx *types.Context, s string, separator, null types.Datum) ([]typ
 	return out, nil
 }
 
-func defineArrayTexts(d definitions) {
+func defineArrayTexts(d Definitions) {
 	third := func(a []types.Datum) types.Datum {
 		if len(a) > 2 {
 			return a[2]
@@ -345,15 +345,15 @@ func defineArrayTexts(d definitions) {
 	}
 	toTable := func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		if a[0].Null {
-			return &valueRows{}, nil
+			return &ValueRows{}, nil
 		}
 		parts, err := splitText(ctx, a[0].S, a[1], third(a))
-		return &valueRows{values: parts}, err
+		return &ValueRows{Values: parts}, err
 	}
-	d.scalar("string_to_array(text,text)", toArray)
-	d.scalar("string_to_array(text,text,text)", toArray)
-	d.rows("string_to_table(text,text)", toTable)
-	d.rows("string_to_table(text,text,text)", toTable)
+	d.Scalar("string_to_array(text,text)", toArray)
+	d.Scalar("string_to_array(text,text,text)", toArray)
+	d.Rows("string_to_table(text,text)", toTable)
+	d.Rows("string_to_table(text,text,text)", toTable)
 	join := func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -383,6 +383,6 @@ func defineArrayTexts(d definitions) {
 			return types.String(string(b)), nil
 		}
 	}
-	d.bind("array_to_string(anyarray,text)", join)
-	d.bind("array_to_string(anyarray,text,text)", join)
+	d.Bind("array_to_string(anyarray,text)", join)
+	d.Bind("array_to_string(anyarray,text,text)", join)
 }

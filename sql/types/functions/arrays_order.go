@@ -9,16 +9,16 @@ import (
 )
 
 // defineArrayOrder defines the functions that rearrange the first dimension of an array.
-func defineArrayOrder(d definitions) {
-	d.scalar("array_reverse(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineArrayOrder(d Definitions) {
+	d.Scalar("array_reverse(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		items := itemsOf(a[0].Array())
 		slices.Reverse(items)
 		return withItems(a[0].Array(), items), nil
 	})
-	d.scalar("array_shuffle(anyarray)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("array_shuffle(anyarray)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return withItems(a[0].Array(), shuffledItems(ctx, a[0].Array())), nil
 	})
-	d.scalar("array_sample(anyarray,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("array_sample(anyarray,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		items, n := shuffledItems(ctx, a[0].Array()), int(a[1].I)
 		if n < 0 || n > len(items) {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "sample size must be between 0 and %d",
@@ -31,7 +31,7 @@ func defineArrayOrder(d definitions) {
 		return sample, nil
 	})
 	for _, options := range []string{"", ",bool", ",bool,bool"} {
-		d.bind("array_sort(anyarray"+options+")", sortArray)
+		d.Bind("array_sort(anyarray"+options+")", sortArray)
 	}
 }
 

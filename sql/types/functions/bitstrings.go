@@ -8,35 +8,35 @@ import (
 )
 
 // A bit string is stored with one byte per bit, so the helpers for bytea also work for it.
-func defineBitStrings(d definitions) {
+func defineBitStrings(d Definitions) {
 	length := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(len(a[0].S))), nil
 	}
-	d.scalar("length(bit)", length)
-	d.scalar("bit_length(bit)", length)
-	d.scalar("octet_length(bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("length(bit)", length)
+	d.Scalar("bit_length(bit)", length)
+	d.Scalar("octet_length(bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(len(a[0].S)+7) / 8), nil
 	})
-	d.scalar("bit_count(bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("bit_count(bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(strings.Count(a[0].S, "1"))), nil
 	})
-	d.scalar("position(bit,bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("position(bit,bit)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].S == "" {
 			return types.Int(0), nil
 		}
 		return types.Int(int64(strings.Index(a[0].S, a[1].S) + 1)), nil
 	})
-	d.scalar("substring(bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(subbytes(a[0].S, max(a[1].I-1, 0), int64(len(a[0].S)))), nil
 	})
-	d.scalar("substring(bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		start, end, err := bounds(a[1].I, a[2].I)
 		return types.String(subbytes(a[0].S, start, end)), err
 	})
-	d.scalar("overlay(bit,bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("overlay(bit,bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, int64(len(a[1].S)), subbytes)
 	})
-	d.scalar("overlay(bit,bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("overlay(bit,bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, a[3].I, subbytes)
 	})
 	index := func(a []types.Datum) error {
@@ -46,13 +46,13 @@ func defineBitStrings(d definitions) {
 		}
 		return nil
 	}
-	d.scalar("get_bit(bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("get_bit(bit,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a); err != nil {
 			return types.DNull, err
 		}
 		return types.Int(int64(a[0].S[a[1].I] - '0')), nil
 	})
-	d.scalar("set_bit(bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("set_bit(bit,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a); err != nil {
 			return types.DNull, err
 		}
@@ -66,7 +66,7 @@ func defineBitStrings(d definitions) {
 		"or":  func(x, y byte) byte { return x | y },
 		"xor": func(x, y byte) byte { return x ^ y },
 	} {
-		d.aggregate("bit_"+name+"(bit)", always(func() types.Accumulator {
+		d.Aggregate("bit_"+name+"(bit)", Always(func() types.Accumulator {
 			return &fold{combine: func(_ *types.Context, a, b types.Datum) (types.Datum, error) {
 				return types.CombineBits(a.S, b.S, strings.ToUpper(name), op)
 			}}

@@ -17,59 +17,59 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineBytes(d definitions) {
-	d.scalar("md5(text)", text1(md5Hex))
-	d.scalar("md5(bytea)", text1(md5Hex))
-	d.scalar("sha224(bytea)", text1(func(s string) string { h := sha256.Sum224([]byte(s)); return string(h[:]) }))
-	d.scalar("sha256(bytea)", text1(func(s string) string { h := sha256.Sum256([]byte(s)); return string(h[:]) }))
-	d.scalar("sha384(bytea)", text1(func(s string) string { h := sha512.Sum384([]byte(s)); return string(h[:]) }))
-	d.scalar("sha512(bytea)", text1(func(s string) string { h := sha512.Sum512([]byte(s)); return string(h[:]) }))
+func defineBytes(d Definitions) {
+	d.Scalar("md5(text)", text1(md5Hex))
+	d.Scalar("md5(bytea)", text1(md5Hex))
+	d.Scalar("sha224(bytea)", text1(func(s string) string { h := sha256.Sum224([]byte(s)); return string(h[:]) }))
+	d.Scalar("sha256(bytea)", text1(func(s string) string { h := sha256.Sum256([]byte(s)); return string(h[:]) }))
+	d.Scalar("sha384(bytea)", text1(func(s string) string { h := sha512.Sum384([]byte(s)); return string(h[:]) }))
+	d.Scalar("sha512(bytea)", text1(func(s string) string { h := sha512.Sum512([]byte(s)); return string(h[:]) }))
 	for name, base := range map[string]int{"to_bin": 2, "to_oct": 8, "to_hex": 16} {
-		d.scalar(name+"(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(strconv.FormatUint(uint64(uint32(a[0].I)), base)), nil
 		})
-		d.scalar(name+"(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(strconv.FormatUint(uint64(a[0].I), base)), nil
 		})
 	}
 	for name, polynomial := range map[string]uint32{"crc32": crc32.IEEE, "crc32c": crc32.Castagnoli} {
-		d.scalar(name+"(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Int(int64(crc32.Checksum([]byte(a[0].S), crc32.MakeTable(polynomial)))), nil
 		})
 	}
-	d.scalar("reverse(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("reverse(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		reversed := []byte(a[0].S)
 		slices.Reverse(reversed)
 		return types.String(string(reversed)), nil
 	})
-	d.scalar("encode(bytea,text)", encodeBytes)
-	d.scalar("decode(text,text)", decodeBytes)
+	d.Scalar("encode(bytea,text)", encodeBytes)
+	d.Scalar("decode(text,text)", decodeBytes)
 
-	d.scalar("substring(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(subbytes(a[0].S, max(a[1].I-1, 0), int64(len(a[0].S)))), nil
 	})
-	d.scalar("substr(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substr(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(subbytes(a[0].S, max(a[1].I-1, 0), int64(len(a[0].S)))), nil
 	})
 	substringFor := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		start, end, err := bounds(a[1].I, a[2].I)
 		return types.String(subbytes(a[0].S, start, end)), err
 	}
-	d.scalar("substring(bytea,int4,int4)", substringFor)
-	d.scalar("substr(bytea,int4,int4)", substringFor)
-	d.scalar("overlay(bytea,bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(bytea,int4,int4)", substringFor)
+	d.Scalar("substr(bytea,int4,int4)", substringFor)
+	d.Scalar("overlay(bytea,bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, int64(len(a[1].S)), subbytes)
 	})
-	d.scalar("overlay(bytea,bytea,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("overlay(bytea,bytea,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, a[3].I, subbytes)
 	})
-	d.scalar("position(bytea,bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("position(bytea,bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(strings.Index(a[0].S, a[1].S) + 1)), nil
 	})
-	d.scalar("btrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, true, true) }))
-	d.scalar("ltrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, true, false) }))
-	d.scalar("rtrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, false, true) }))
-	d.scalar("bit_count(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("btrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, true, true) }))
+	d.Scalar("ltrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, true, false) }))
+	d.Scalar("rtrim(bytea,bytea)", text2(func(s, set string) string { return trimBytes(s, set, false, true) }))
+	d.Scalar("bit_count(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		count := 0
 		for i := range len(a[0].S) {
 			count += bits.OnesCount8(a[0].S[i])
@@ -108,20 +108,20 @@ func trimBytes(s, set string, left, right bool) string {
 	return s
 }
 
-func defineBits(d definitions) {
+func defineBits(d Definitions) {
 	index := func(a []types.Datum, length int64) error {
 		if a[1].I < 0 || a[1].I >= length {
 			return pgerror.Newf(pgerror.ArraySubscriptError, "index %d out of valid range, 0..%d", a[1].I, length-1)
 		}
 		return nil
 	}
-	d.scalar("get_byte(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("get_byte(bytea,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a, int64(len(a[0].S))); err != nil {
 			return types.DNull, err
 		}
 		return types.Int(int64(a[0].S[a[1].I])), nil
 	})
-	d.scalar("set_byte(bytea,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("set_byte(bytea,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a, int64(len(a[0].S))); err != nil {
 			return types.DNull, err
 		}
@@ -129,13 +129,13 @@ func defineBits(d definitions) {
 		b[a[1].I] = byte(a[2].I)
 		return types.String(string(b)), nil
 	})
-	d.scalar("get_bit(bytea,int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("get_bit(bytea,int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a, int64(len(a[0].S))*8); err != nil {
 			return types.DNull, err
 		}
 		return types.Int(int64(a[0].S[a[1].I/8] >> (a[1].I % 8) & 1)), nil
 	})
-	d.scalar("set_bit(bytea,int8,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("set_bit(bytea,int8,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := index(a, int64(len(a[0].S))*8); err != nil {
 			return types.DNull, err
 		}

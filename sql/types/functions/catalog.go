@@ -11,26 +11,26 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineCatalog(d definitions) {
+func defineCatalog(d Definitions) {
 	defineTypeFunctions(d)
 	defineDefinitions(d)
 	defineNames(d)
 	defineComments(d)
 	defineSizes(d)
-	d.session("acldefault(char,oid)", defaultACL)
-	d.session("makeaclitem(oid,oid,text,bool)", makeACLItem)
-	d.rows("pg_mcv_list_items(text)", mcvListItems)
-	d.queryingScalar("pg_get_statisticsobjdef_expressions(oid)", queryValue(types.DNull, `
+	d.Session("acldefault(char,oid)", defaultACL)
+	d.Session("makeaclitem(oid,oid,text,bool)", makeACLItem)
+	d.Rows("pg_mcv_list_items(text)", mcvListItems)
+	d.QueryingScalar("pg_get_statisticsobjdef_expressions(oid)", queryValue(types.DNull, `
 		SELECT pg_catalog.array_agg(e.expr) FROM pg_catalog.pg_statistic_ext s
 		JOIN pg_catalog.pg_namespace n ON n.oid OPERATOR(pg_catalog.=) s.stxnamespace
 		JOIN pg_catalog.pg_stats_ext_exprs e ON e.statistics_name OPERATOR(pg_catalog.=) s.stxname
 			AND e.statistics_schemaname OPERATOR(pg_catalog.=) n.nspname
 		WHERE s.oid OPERATOR(pg_catalog.=) $1`))
-	d.rows("aclexplode(_aclitem)", explodeACL)
-	d.bind("num_nulls(any)", func([]*types.T, *types.T) types.EvalFunc {
+	d.Rows("aclexplode(_aclitem)", explodeACL)
+	d.Bind("num_nulls(any)", func([]*types.T, *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.Int(countNulls(a)), nil }
 	})
-	d.bind("num_nonnulls(any)", func([]*types.T, *types.T) types.EvalFunc {
+	d.Bind("num_nonnulls(any)", func([]*types.T, *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Int(int64(len(a)) - countNulls(a)), nil
 		}
@@ -59,12 +59,12 @@ func userTypeName(c *types.Context, oid types.OID) (string, error) {
 	return name, err
 }
 
-func defineTypeFunctions(d definitions) {
-	d.bind("pg_typeof(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+func defineTypeFunctions(d Definitions) {
+	d.Bind("pg_typeof(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		oid := types.Int(int64(args[0].DeclaredOID()))
 		return func(*types.Context, []types.Datum) (types.Datum, error) { return oid, nil }
 	})
-	d.scalar("format_type(oid,int4)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("format_type(oid,int4)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Null {
 			return types.DNull, nil
 		}
@@ -82,7 +82,7 @@ func defineTypeFunctions(d definitions) {
 		}
 		return types.String(types.QualifyType(c, t, name)), nil
 	})
-	d.scalar("oidvectortypes(oidvector)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("oidvectortypes(oidvector)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		var names []string
 		for _, e := range a[0].Array().Elems {
 			if t, ok := types.ByOID(types.OID(e.I)); ok {
@@ -97,7 +97,7 @@ func defineTypeFunctions(d definitions) {
 		}
 		return types.String(strings.Join(names, ", ")), nil
 	})
-	d.bind("pg_column_size(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("pg_column_size(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if t.Size > 0 {
@@ -115,7 +115,7 @@ func defineTypeFunctions(d definitions) {
 			return types.Int(int64(len(b)) + 4), nil
 		}
 	})
-	d.bind("pg_collation_for(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("pg_collation_for(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			switch {
@@ -130,11 +130,11 @@ func defineTypeFunctions(d definitions) {
 	})
 }
 
-func defineDefinitions(d definitions) {
+func defineDefinitions(d Definitions) {
 	definition := func(
 		signature string, kind types.DefinitionKind, fill func(r *types.DefinitionRequest, a []types.Datum),
 	) {
-		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		d.Session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			r := types.DefinitionRequest{Kind: kind, Object: types.OID(a[0].I), Wrap: -1}
 			if fill != nil {
 				fill(&r, a)
@@ -154,7 +154,7 @@ func defineDefinitions(d definitions) {
 		r.Pretty, r.Wrap = true, int32(a[1].I)
 	})
 	for signature, prettily := range map[string]bool{"pg_get_viewdef(text)": false, "pg_get_viewdef(text,bool)": true} {
-		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		d.Session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			oid, found, err := s.ObjectByName(ctx.Ctx, types.Regclass, a[0].S)
 			switch {
 			case err != nil:
@@ -182,17 +182,17 @@ func defineDefinitions(d definitions) {
 	expression := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		return textOrNull(s.Expression(ctx.Ctx, a[0].S, types.OID(a[1].I), len(a) > 2 && a[2].Bool()))
 	}
-	d.session("pg_get_expr(pg_node_tree,oid)", expression)
-	d.session("pg_get_expr(pg_node_tree,oid,bool)", expression)
-	d.session("pg_describe_object(oid,oid,int4)",
+	d.Session("pg_get_expr(pg_node_tree,oid)", expression)
+	d.Session("pg_get_expr(pg_node_tree,oid,bool)", expression)
+	d.Session("pg_describe_object(oid,oid,int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			if a[0].I == 0 && a[1].I == 0 {
 				return types.DNull, nil
 			}
 			return textOrNull(s.DescribeObject(ctx.Ctx, types.OID(a[0].I), types.OID(a[1].I), int32(a[2].I)))
 		})
-	d.session("pg_identify_object(oid,oid,int4)", identifyObject)
-	d.session("pg_get_userbyid(oid)",
+	d.Session("pg_identify_object(oid,oid,int4)", identifyObject)
+	d.Session("pg_get_userbyid(oid)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			name, found, err := s.RoleName(ctx.Ctx, types.OID(a[0].I))
 			if err == nil && !found {
@@ -207,27 +207,27 @@ func defineDefinitions(d definitions) {
 	definition("pg_get_function_arg_default(oid,int4)", types.FunctionArgumentDefault,
 		func(r *types.DefinitionRequest, a []types.Datum) { r.Column = int32(a[1].I) })
 	defineFiles(d)
-	d.rows("pg_options_to_table(_text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		rows := &sliceRows{}
+	d.Rows("pg_options_to_table(_text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		rows := &SliceRows{}
 		for _, e := range a[0].Array().Elems {
 			name, value, found := strings.Cut(e.S, "=")
 			row := []types.Datum{types.String(name), types.String(value)}
 			if !found {
 				row[1] = types.DNull
 			}
-			rows.rows = append(rows.rows, row)
+			rows.Rows = append(rows.Rows, row)
 		}
 		return rows, nil
 	})
 	definePartitions(d)
-	d.rows("pg_get_keywords()", keywordRows)
+	d.Rows("pg_get_keywords()", keywordRows)
 }
 
 // defineFiles defines the functions that locate PostgreSQL's files.
-func defineFiles(d definitions) {
+func defineFiles(d Definitions) {
 	fileNode := queryValue(types.DNull, "SELECT nullif(relfilenode, 0) FROM pg_catalog.pg_class WHERE oid = $1")
-	d.queryingScalar("pg_relation_filenode(regclass)", fileNode)
-	d.queryingScalar("pg_relation_filepath(regclass)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.QueryingScalar("pg_relation_filenode(regclass)", fileNode)
+	d.QueryingScalar("pg_relation_filepath(regclass)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		node, err := fileNode(ctx, a)
 		if err != nil || node.Null {
 			return types.DNull, err
@@ -235,7 +235,7 @@ func defineFiles(d definitions) {
 		return types.DNull, pgerror.Unsupported("function pg_relation_filepath").
 			WithDetail("Relations are not stored in files of their own.")
 	})
-	d.scalar("pg_tablespace_location(oid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_tablespace_location(oid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if oid := a[0].I; oid != 0 && oid != defaultTablespace && oid != globalTablespace {
 			return types.DNull, pgerror.Newf(pgerror.UndefinedFile,
 				"could not stat file \"pg_tblspc/%d\": No such file or directory", oid)
@@ -249,9 +249,9 @@ const defaultTablespace, globalTablespace = 1663, 1664
 
 // keywordRows implements pg_get_keywords.
 func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
-	rows := &sliceRows{}
+	rows := &SliceRows{}
 	for _, k := range types.Keywords {
-		rows.rows = append(rows.rows, []types.Datum{
+		rows.Rows = append(rows.Rows, []types.Datum{
 			types.String(k.Word), types.String(k.Category), types.Bool(k.BareLabel), types.String(k.Description),
 			types.String(k.LabelNote),
 		})
@@ -260,13 +260,13 @@ func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 }
 
 // defineNames implements the to_reg* and pg_*_is_visible functions.
-func defineNames(d definitions) {
+func defineNames(d Definitions) {
 	for name, reg := range map[string]*types.T{
 		"to_regclass": types.Regclass, "to_regtype": types.Regtype, "to_regproc": types.Regproc,
 		"to_regprocedure": types.Regprocedure, "to_regrole": types.Regrole, "to_regnamespace": types.Regnamespace,
 		"to_regoper": types.Regoper, "to_regoperator": types.Regoperator, "to_regcollation": types.Regcollation,
 	} {
-		d.scalar(name+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := types.Parse(ctx, reg, a[0].S)
 			switch pgerror.Code(err) {
 			case pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction, pgerror.InvalidSchemaName,
@@ -278,12 +278,12 @@ func defineNames(d definitions) {
 			return v, err
 		})
 	}
-	d.queryingScalar("pg_basetype(regtype)", queryValue(types.DNull, `WITH RECURSIVE chain AS (
+	d.QueryingScalar("pg_basetype(regtype)", queryValue(types.DNull, `WITH RECURSIVE chain AS (
 		SELECT oid, typbasetype FROM pg_catalog.pg_type WHERE oid OPERATOR(pg_catalog.=) $1
 		UNION ALL SELECT t.oid, t.typbasetype FROM pg_catalog.pg_type t
 		JOIN chain ON t.oid OPERATOR(pg_catalog.=) chain.typbasetype)
 		SELECT oid FROM chain WHERE typbasetype OPERATOR(pg_catalog.=) 0`))
-	d.session("to_regtypemod(text)",
+	d.Session("to_regtypemod(text)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			t, err := s.TypeByName(ctx.Statement(), a[0].S)
 			switch {
@@ -304,7 +304,7 @@ func defineNames(d definitions) {
 		"pg_ts_config_is_visible": "pg_ts_config", "pg_ts_dict_is_visible": "pg_ts_dict",
 		"pg_ts_parser_is_visible": "pg_ts_parser", "pg_ts_template_is_visible": "pg_ts_template",
 	} {
-		d.session(name+"(oid)",
+		d.Session(name+"(oid)",
 			func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 				visible, exists, err := s.ObjectVisible(ctx.Ctx, catalog, types.OID(a[0].I))
 				if err != nil || !exists {
@@ -315,7 +315,7 @@ func defineNames(d definitions) {
 	}
 }
 
-func defineComments(d definitions) {
+func defineComments(d Definitions) {
 	comment := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		catalog := ""
 		if len(a) > 1 {
@@ -323,24 +323,24 @@ func defineComments(d definitions) {
 		}
 		return textOrNull(s.Comment(ctx.Ctx, catalog, types.OID(a[0].I), 0))
 	}
-	d.session("obj_description(oid,name)", comment)
-	d.session("obj_description(oid)", comment)
-	d.session("shobj_description(oid,name)", comment)
-	d.session("col_description(oid,int4)",
+	d.Session("obj_description(oid,name)", comment)
+	d.Session("obj_description(oid)", comment)
+	d.Session("shobj_description(oid,name)", comment)
+	d.Session("col_description(oid,int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			return textOrNull(s.Comment(ctx.Ctx, "pg_class", types.OID(a[0].I), int32(a[1].I)))
 		})
 }
 
-func defineSizes(d definitions) {
+func defineSizes(d Definitions) {
 	for signature, part := range map[string]types.SizePart{
 		"pg_relation_size(regclass)": types.MainSize, "pg_table_size(regclass)": types.MainSize,
 		"pg_indexes_size(regclass)": types.IndexesSize, "pg_total_relation_size(regclass)": types.TotalSize,
 	} {
-		d.session(signature, relationSize(part))
+		d.Session(signature, relationSize(part))
 	}
 	main := relationSize(types.MainSize)
-	d.session("pg_relation_size(regclass,text)",
+	d.Session("pg_relation_size(regclass,text)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			switch a[1].S {
 			case "main":
@@ -351,7 +351,7 @@ func defineSizes(d definitions) {
 			return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "invalid fork name").
 				WithHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".")
 		})
-	d.session("pg_database_size(oid)",
+	d.Session("pg_database_size(oid)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			size, ok, err := s.DatabaseSize(ctx.Ctx, types.OID(a[0].I))
 			if err != nil || !ok {
@@ -359,7 +359,7 @@ func defineSizes(d definitions) {
 			}
 			return types.Int(size), nil
 		})
-	d.session("pg_database_size(name)",
+	d.Session("pg_database_size(name)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			oid, found, err := s.DatabaseByName(ctx.Ctx, a[0].S)
 			if err == nil && !found {
@@ -373,13 +373,13 @@ func defineSizes(d definitions) {
 		})
 	defineTablespaceSize(d)
 	defineUpdatability(d)
-	d.scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettySize(a[0].I)), nil
 	})
-	d.scalar("pg_size_pretty(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_size_pretty(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettyNumericSize(a[0].Decimal())), nil
 	})
-	d.scalar("pg_size_bytes(text)", sizeBytes)
+	d.Scalar("pg_size_bytes(text)", sizeBytes)
 }
 
 func relationSize(part types.SizePart) sessionFunc {
@@ -517,7 +517,7 @@ func requireGlobalTablespace(ctx *types.Context, s types.SessionFunctions) error
 }
 
 // defineTablespaceSize implements pg_tablespace_size for the two tablespaces that every cluster has.
-func defineTablespaceSize(d definitions) {
+func defineTablespaceSize(d Definitions) {
 	size := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		switch {
 		case a[0].S == "pg_default", a[0].I == defaultTablespace:
@@ -528,8 +528,8 @@ func defineTablespaceSize(d definitions) {
 		}
 		return types.DNull, nil
 	}
-	d.session("pg_tablespace_size(oid)", size)
-	d.session("pg_tablespace_size(name)",
+	d.Session("pg_tablespace_size(oid)", size)
+	d.Session("pg_tablespace_size(name)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			bytes, err := size(ctx, s, a)
 			if err == nil && bytes.Null {
@@ -540,13 +540,13 @@ func defineTablespaceSize(d definitions) {
 }
 
 // defineUpdatability implements the functions that report which changes a relation allows.
-func defineUpdatability(d definitions) {
-	d.session("pg_relation_is_updatable(regclass,bool)",
+func defineUpdatability(d Definitions) {
+	d.Session("pg_relation_is_updatable(regclass,bool)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			allowed, err := s.AllowedChanges(ctx.Ctx, types.OID(a[0].I), 0, a[1].Bool())
 			return types.Int(int64(allowed)), err
 		})
-	d.session("pg_column_is_updatable(regclass,int2,bool)",
+	d.Session("pg_column_is_updatable(regclass,int2,bool)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			const required = types.AllowsUpdate | types.AllowsDelete
 			allowed, err := s.AllowedChanges(ctx.Ctx, types.OID(a[0].I), int(a[1].I), a[2].Bool())

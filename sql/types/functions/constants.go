@@ -9,10 +9,10 @@ import (
 // defineConstants defines the functions whose result depends neither on their arguments nor on any state. Each comes
 // with the reason why that result is the truth. A function for which there is no such reason must be implemented, or
 // left out, or fail with 0A000. TestNoStubs rejects a constant function in any other file.
-func defineConstants(d definitions) {
+func defineConstants(d Definitions) {
 	constant := func(value types.Datum, signatures ...string) {
 		for _, signature := range signatures {
-			d.scalar(signature, func(*types.Context, []types.Datum) (types.Datum, error) { return value, nil })
+			d.Scalar(signature, func(*types.Context, []types.Datum) (types.Datum, error) { return value, nil })
 		}
 	}
 	// These are constant by definition.

@@ -1,5 +1,5 @@
 // Package functions implements PostgreSQL's built-in scalar, aggregate, window and set-returning functions. Importing
-// it registers them in sql/types. Other packages call it directly only for a few exported helpers.
+// it registers them in sql/types. The packages in sql/extension define their functions in the same way.
 //
 // A function consists of a declaration and an implementation, which are matched by signature. A signature is the name
 // followed by the internal names of the argument types, such as "lpad(text,int4)".
@@ -12,12 +12,12 @@
 //
 // First implement it in the define* function of its subject, for example in defineStrings:
 //
-//	d.scalar("reverse(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+//	d.Scalar("reverse(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 //		return types.String(reverse(a[0].S)), nil
 //	})
 //
-// The arguments have already been cast to the declared types, and a strict function never sees NULL. Use d.bind if the
-// code depends on the actual types, d.session if it needs the session, and d.rows, d.aggregate or d.window for the
+// The arguments have already been cast to the declared types, and a strict function never sees NULL. Use d.Bind if the
+// code depends on the actual types, d.Session if it needs the session, and d.Rows, d.Aggregate or d.Window for the
 // other kinds of function. A function whose memory or time can be much more than proportional to its arguments must
 // call Context.Reserve and Context.Interrupted; see sql/types/guard.go. A function that always returns the same value
 // belongs in constants.go.

@@ -39,16 +39,16 @@ func encodeTo(s, encoding string) (string, error) {
 	return string(text), err
 }
 
-func defineEncodings(d definitions) {
-	d.scalar("convert_from(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineEncodings(d Definitions) {
+	d.Scalar("convert_from(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := decodeFrom(a[0].S, a[1].S, "source ")
 		return types.String(s), err
 	})
-	d.scalar("convert_to(text,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("convert_to(text,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := encodeTo(a[0].S, a[1].S)
 		return types.String(s), err
 	})
-	d.scalar("convert(bytea,name,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("convert(bytea,name,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := decodeFrom(a[0].S, a[1].S, "source ")
 		if err != nil {
 			return types.DNull, err
@@ -59,23 +59,23 @@ func defineEncodings(d definitions) {
 		s, err = encodeTo(s, a[2].S)
 		return types.String(s), err
 	})
-	d.scalar("length(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("length(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := decodeFrom(a[0].S, a[1].S, "")
 		return types.Int(int64(utf8.RuneCountInString(s))), err
 	})
-	d.scalar("pg_encoding_to_char(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_encoding_to_char(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if e := charset.ByID(a[0].I); e != nil {
 			return types.String(e.Name), nil
 		}
 		return types.String(""), nil
 	})
-	d.scalar("pg_char_to_encoding(name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_char_to_encoding(name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if e := charset.Named(a[0].S); e != nil {
 			return types.Int(int64(e.ID)), nil
 		}
 		return types.Int(-1), nil
 	})
-	d.scalar("pg_client_encoding()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_client_encoding()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		if ctx.Session() != nil {
 			if value, ok := ctx.Session().Setting(ctx.Ctx, "client_encoding"); ok {
 				return types.String(value), nil
@@ -83,7 +83,7 @@ func defineEncodings(d definitions) {
 		}
 		return types.String("UTF8"), nil
 	})
-	d.scalar("pg_encoding_max_length(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_encoding_max_length(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if e := charset.ByID(a[0].I); e != nil {
 			return types.Int(int64(e.MaxBytes)), nil
 		}

@@ -5,30 +5,30 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineEnums(d definitions) {
-	d.scalar("enum_cmp(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineEnums(d Definitions) {
+	d.Scalar("enum_cmp(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.Int8, a[0], a[1]))), nil
 	})
-	d.scalar("enum_smaller(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("enum_smaller(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(min(a[0].I, a[1].I)), nil
 	})
-	d.scalar("enum_larger(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("enum_larger(anyenum,anyenum)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(max(a[0].I, a[1].I)), nil
 	})
-	d.bind("enum_first(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc { return enumEnd(args[0], false) })
-	d.bind("enum_last(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc { return enumEnd(args[0], true) })
-	d.bind("enum_range(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("enum_first(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc { return enumEnd(args[0], false) })
+	d.Bind("enum_last(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc { return enumEnd(args[0], true) })
+	d.Bind("enum_range(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(*types.Context, []types.Datum) (types.Datum, error) {
 			return enumRange(args[0], types.DNull, types.DNull)
 		}
 	})
-	d.bind("enum_range(anyenum,anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("enum_range(anyenum,anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return enumRange(args[0], a[0], a[1])
 		}
 	})
 	for aggregate, sign := range map[string]int{"min": -1, "max": 1} {
-		d.aggregate(aggregate+"(anyenum)", func(args []*types.T, _ *types.T) func() types.Accumulator {
+		d.Aggregate(aggregate+"(anyenum)", func(args []*types.T, _ *types.T) func() types.Accumulator {
 			return func() types.Accumulator { return &extremum{t: args[0], sign: sign} }
 		})
 	}

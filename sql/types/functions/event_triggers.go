@@ -6,21 +6,21 @@ import (
 )
 
 // defineEventTriggers defines the functions by which an event trigger learns about its event.
-func defineEventTriggers(d definitions) {
-	d.rows("pg_event_trigger_ddl_commands()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
+func defineEventTriggers(d Definitions) {
+	d.Rows("pg_event_trigger_ddl_commands()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
 		if ctx.DDLEvent == nil {
 			return nil, errOutsideEvent("pg_event_trigger_ddl_commands", "an")
 		}
-		return &sliceRows{rows: ctx.DDLEvent.Commands}, nil
+		return &SliceRows{Rows: ctx.DDLEvent.Commands}, nil
 	})
-	d.rows("pg_event_trigger_dropped_objects()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
+	d.Rows("pg_event_trigger_dropped_objects()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
 		if ctx.DDLEvent == nil || ctx.DDLEvent.Name != "sql_drop" {
 			return nil, errOutsideEvent("pg_event_trigger_dropped_objects", "a sql_drop")
 		}
-		return &sliceRows{rows: ctx.DDLEvent.Dropped}, nil
+		return &SliceRows{Rows: ctx.DDLEvent.Dropped}, nil
 	})
 	ofRewrite := func(name string, value func(*types.DDLEvent) int64) {
-		d.scalar(name+"()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			if ctx.DDLEvent == nil || ctx.DDLEvent.Table == 0 {
 				return types.DNull, errOutsideEvent(name, "a table_rewrite")
 			}

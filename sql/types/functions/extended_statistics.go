@@ -41,10 +41,10 @@ func mcvListItems(ctx *types.Context, a []types.Datum) (types.RowSource, error) 
 	if len(nulls) != len(values) || len(base) != len(frequencies) {
 		return nil, invalid
 	}
-	rows := &sliceRows{}
+	rows := &SliceRows{}
 	for i := range frequencies {
 		width := len(values) / len(frequencies)
-		rows.rows = append(rows.rows, []types.Datum{
+		rows.Rows = append(rows.Rows, []types.Datum{
 			types.Int(int64(i)), arrayOf(types.Text, values[i*width:][:width]),
 			arrayOf(types.Boolean, nulls[i*width:][:width]), frequencies[i], base[i],
 		})

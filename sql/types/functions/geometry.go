@@ -2,7 +2,7 @@ package functions
 
 import "github.com/cairndb/cairn/sql/types"
 
-func defineGeometry(d definitions) {
+func defineGeometry(d Definitions) {
 	for signature, procedure := range map[string]string{
 		"area(box)": "box_area", "area(circle)": "circle_area", "area(path)": "path_area",
 		"bound_box(box,box)": "boxes_bound_box", "box(point,point)": "points_box", "center(box)": "box_center",
@@ -18,6 +18,6 @@ func defineGeometry(d definitions) {
 		"point(float8,float8)": "construct_point", "polygon(int4,circle)": "circle_poly", "popen(path)": "path_open",
 		"radius(circle)": "circle_radius", "slope(point,point)": "point_slope", "width(box)": "box_width",
 	} {
-		d.scalar(signature, types.GeometricFunction(procedure))
+		d.Scalar(signature, types.GeometricFunction(procedure))
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // defineHashes defines the support functions of hash indexes. The manual does not describe them, but applications use
 // hashtext and its relatives to derive the keys of advisory locks and to shard rows.
-func defineHashes(d definitions) {
+func defineHashes(d Definitions) {
 	for name, argument := range map[string]string{
 		"hashint2": "int2", "hashint4": "int4", "hashint8": "int8", "hashfloat4": "float4", "hashfloat8": "float8",
 		"hashoid": "oid", "hashchar": "char", "hashname": "name", "hashtext": "text", "hashbpchar": "bpchar",
@@ -22,8 +22,8 @@ func defineHashes(d definitions) {
 		if strings.Contains(name, "_") {
 			extended = name + "_extended"
 		}
-		d.bind(name+"("+argument+")", bindHash)
-		d.bind(extended+"("+argument+",int8)", bindHash)
+		d.Bind(name+"("+argument+")", bindHash)
+		d.Bind(extended+"("+argument+",int8)", bindHash)
 	}
 }
 

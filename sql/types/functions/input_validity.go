@@ -10,14 +10,14 @@ import (
 
 // defineInputValidity defines the functions that test whether a text is a value of a type. They count as running
 // queries, because the constraints of a domain can call any function.
-func defineInputValidity(d definitions) {
+func defineInputValidity(d Definitions) {
 	isValid := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		invalid, err := inputError(ctx, a[0].S, a[1].S)
 		return types.Bool(invalid == nil), err
 	}
-	d.queryingScalar("pg_input_is_valid(text,text)", isValid)
-	d.add("pg_input_error_info(text,text)", types.Overload{RunsQueries: true, Bind: inputErrorInfo})
-	d.add("jsonb_populate_record_valid(anyelement,jsonb)", types.Overload{RunsQueries: true, Bind: canPopulate})
+	d.QueryingScalar("pg_input_is_valid(text,text)", isValid)
+	d.Add("pg_input_error_info(text,text)", types.Overload{RunsQueries: true, Bind: inputErrorInfo})
+	d.Add("jsonb_populate_record_valid(anyelement,jsonb)", types.Overload{RunsQueries: true, Bind: canPopulate})
 }
 
 func inputErrorInfo(_ []*types.T, ret *types.T) types.EvalFunc {
@@ -47,7 +47,7 @@ func canPopulate(args []*types.T, _ *types.T) types.EvalFunc {
 
 // inputError returns the reason why a text is not a value of the named type, or nil.
 func inputError(ctx *types.Context, text, typeName string) (invalid *pgerror.Error, _ error) {
-	s, err := sessionOf(ctx)
+	s, err := SessionOf(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func judgeInput(ctx *types.Context, t *types.T, value types.Datum, err error) (i
 	if err != nil || !t.HasDomain() {
 		return nil, err
 	}
-	s, err := sessionOf(ctx)
+	s, err := SessionOf(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineJSON(d definitions) {
+func defineJSON(d Definitions) {
 	for _, prefix := range []string{"json", "jsonb"} {
-		d.scalar(prefix+"_typeof("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(prefix+"_typeof("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(types.JSONKindOf(strings.TrimSpace(a[0].S)).String()), nil
 		})
-		d.scalar(prefix+"_array_length("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(prefix+"_array_length("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			text := strings.TrimSpace(a[0].S)
 			switch kind := types.JSONKindOf(text); {
 			case kind == types.JSONObject:
@@ -24,11 +24,11 @@ func defineJSON(d definitions) {
 			}
 			return types.Int(types.JSONArrayLength(text)), nil
 		})
-		d.scalar(prefix+"_extract_path("+prefix+",_text)", extractPath("#>", typeNamed(prefix)))
-		d.scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath("#>>", typeNamed(prefix)))
+		d.Scalar(prefix+"_extract_path("+prefix+",_text)", extractPath("#>", TypeNamed(prefix)))
+		d.Scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath("#>>", TypeNamed(prefix)))
 		defineJSONSets(d, prefix)
 	}
-	d.scalar("json_strip_nulls(json,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("json_strip_nulls(json,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
@@ -36,7 +36,7 @@ func defineJSON(d definitions) {
 		stripNulls(v, a[1].Bool())
 		return types.String(string(compactJSON.append(nil, v, 0))), nil
 	})
-	d.scalar("jsonb_strip_nulls(jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("jsonb_strip_nulls(jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
@@ -44,7 +44,7 @@ func defineJSON(d definitions) {
 		stripNulls(v, a[1].Bool())
 		return valueAsJSONB(v)
 	})
-	d.scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
@@ -54,13 +54,13 @@ func defineJSON(d definitions) {
 		}
 		return types.String(string(prettyJSON.append(nil, v, 0))), nil
 	})
-	d.scalar("jsonb_set(jsonb,_text,jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("jsonb_set(jsonb,_text,jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return editJSON(a[0], a[1].Array(), a[2], jsonEdit{set: true, create: a[3].Bool()})
 	})
-	d.scalar("jsonb_insert(jsonb,_text,jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("jsonb_insert(jsonb,_text,jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return editJSON(a[0], a[1].Array(), a[2], jsonEdit{after: a[3].Bool()})
 	})
-	d.scalar("jsonb_set_lax(jsonb,_text,jsonb,bool,text)", setLax)
+	d.Scalar("jsonb_set_lax(jsonb,_text,jsonb,bool,text)", setLax)
 }
 
 // extractPath returns the implementation of an operator that takes a JSON value of type t and a path.
@@ -69,7 +69,7 @@ func extractPath(operator string, t *types.T) types.EvalFunc {
 	return overloads[slices.IndexFunc(overloads, func(o *types.Overload) bool { return o.Args[0] == t })].Eval
 }
 
-func defineJSONSets(d definitions, prefix string) {
+func defineJSONSets(d Definitions, prefix string) {
 	parse := func(text string) (*types.JSONValue, error) {
 		if prefix == "jsonb" {
 			return types.OpenJSONB(text), nil
@@ -91,15 +91,15 @@ func defineJSONSets(d definitions, prefix string) {
 				}
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot deconstruct a scalar")
 			}
-			rows := &sliceRows{}
+			rows := &SliceRows{}
 			for key, child := range v.Children {
-				rows.rows = append(rows.rows, []types.Datum{types.String(key), form(child)})
+				rows.Rows = append(rows.Rows, []types.Datum{types.String(key), form(child)})
 			}
 			return rows, nil
 		}
 	}
-	d.rows(prefix+"_each("+prefix+")", each(prefix+"_each", valueAsJSON))
-	d.rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", valueAsText))
+	d.Rows(prefix+"_each("+prefix+")", each(prefix+"_each", valueAsJSON))
+	d.Rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", valueAsText))
 	elements := func(name string, asText bool) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (_ types.RowSource, err error) {
 			text, v := strings.TrimSpace(a[0].S), &types.JSONValue{}
@@ -118,22 +118,22 @@ func defineJSONSets(d definitions, prefix string) {
 			case kind != types.JSONArray:
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot extract elements from a scalar")
 			}
-			rows := &valueRows{}
+			rows := &ValueRows{}
 			if asText {
 				for _, item := range v.Children {
-					rows.values = append(rows.values, valueAsText(item))
+					rows.Values = append(rows.Values, valueAsText(item))
 				}
 				return rows, nil
 			}
 			for _, item := range types.JSONMembers(text) {
-				rows.values = append(rows.values, types.String(item))
+				rows.Values = append(rows.Values, types.String(item))
 			}
 			return rows, nil
 		}
 	}
-	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", false))
-	d.rows(prefix+"_array_elements_text("+prefix+")", elements(prefix+"_array_elements_text", true))
-	d.rows(prefix+"_object_keys("+prefix+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.Rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", false))
+	d.Rows(prefix+"_array_elements_text("+prefix+")", elements(prefix+"_array_elements_text", true))
+	d.Rows(prefix+"_object_keys("+prefix+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		v, err := parse(a[0].S)
 		switch {
 		case err != nil:
@@ -143,9 +143,9 @@ func defineJSONSets(d definitions, prefix string) {
 		case v.Kind != types.JSONObject:
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s_object_keys on a scalar", prefix)
 		}
-		rows := &valueRows{}
+		rows := &ValueRows{}
 		for key := range v.Children {
-			rows.values = append(rows.values, types.String(key))
+			rows.Values = append(rows.Values, types.String(key))
 		}
 		return rows, nil
 	})

@@ -8,8 +8,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/extension/hstore"
-	"github.com/cairndb/cairn/sql/types/extension/spatial"
 )
 
 // appendJSON appends a value of any type as to_json does. If lines is set, it puts line breaks between the elements of
@@ -35,16 +33,14 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 			return types.AppendJSONString(b, string(text))
 		}
 		return append(b, text...)
-	case types.HstoreOID: // As in PostgreSQL, the type's cast to json applies.
-		return append(b, hstoreJSON(hstore.Decode(v.S), false)...)
-	case types.GeometryOID:
-		return append(b, spatial.AsJSON(spatial.Decode(v.S))...)
 	case types.JSONOID, types.JSONBOID:
 		return append(b, v.S...)
 	case types.DateOID, types.TimestampOID, types.TimestampTZOID:
 		return appendJSONTime(b, ctx, t, v)
 	}
 	switch {
+	case t.Base != nil && t.Base.JSON != nil:
+		return append(b, t.Base.JSON(v)...)
 	case t.Elem != nil && t.Family == types.ArrayFamily:
 		return appendJSONArray(b, ctx, v.Array(), lines)
 	case t.Family == types.TupleFamily:
@@ -191,18 +187,18 @@ func finishJSON(ctx *types.Context, text []byte, binary bool) (types.Datum, erro
 	return types.String(string(text)), nil
 }
 
-func defineJSONBuilding(d definitions) {
+func defineJSONBuilding(d Definitions) {
 	for _, binary := range []bool{false, true} {
 		prefix := "json"
 		if binary {
 			prefix = "jsonb"
 		}
-		d.bind("to_"+prefix+"(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
+		d.Bind("to_"+prefix+"(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				return finishJSON(ctx, appendJSON(nil, ctx, args[0], a[0], false), binary)
 			}
 		})
-		d.bind(prefix+"_build_array(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+		d.Bind(prefix+"_build_array(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				b := []byte{'['}
 				for i, v := range a {
@@ -214,34 +210,34 @@ func defineJSONBuilding(d definitions) {
 				return finishJSON(ctx, append(b, ']'), binary)
 			}
 		})
-		d.bind(prefix+"_build_object(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+		d.Bind(prefix+"_build_object(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				return buildObject(ctx, args, a, binary, prefix)
 			}
 		})
-		d.scalar(prefix+"_object(_text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(prefix+"_object(_text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return objectFromPairs(ctx, a[0].Array(), binary)
 		})
-		d.scalar(prefix+"_object(_text,_text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(prefix+"_object(_text,_text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return objectFromTwo(ctx, a[0].Array(), a[1].Array(), binary)
 		})
 	}
-	d.bind("row_to_json(record)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("row_to_json(record)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(string(appendJSON(nil, ctx, args[0], a[0], false))), nil
 		}
 	})
-	d.bind("row_to_json(record,bool)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("row_to_json(record,bool)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(string(appendJSON(nil, ctx, args[0], a[0], a[1].Bool()))), nil
 		}
 	})
-	d.bind("array_to_json(anyarray)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("array_to_json(anyarray)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(string(appendJSON(nil, ctx, args[0], a[0], false))), nil
 		}
 	})
-	d.bind("array_to_json(anyarray,bool)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("array_to_json(anyarray,bool)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.String(string(appendJSON(nil, ctx, args[0], a[0], a[1].Bool()))), nil
 		}

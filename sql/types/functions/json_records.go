@@ -1,20 +1,22 @@
 package functions
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // defineJSONRecords defines the functions that convert JSON objects to rows. The row type comes from an argument or
 // from the query's column definition list.
-func defineJSONRecords(d definitions) {
+func defineJSONRecords(d Definitions) {
 	for _, prefix := range []string{"json", "jsonb"} {
 		populate, set := prefix+"_populate_record", prefix+"_populate_recordset"
 		arguments := "(anyelement," + prefix + ")"
 		if prefix == "json" {
 			arguments = "(anyelement,json,bool)"
 		}
-		d.bind(populate+arguments, func(args []*types.T, _ *types.T) types.EvalFunc {
+		d.Bind(populate+arguments, func(args []*types.T, _ *types.T) types.EvalFunc {
 			t := args[0]
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				if a[1].Null {
@@ -23,21 +25,21 @@ func defineJSONRecords(d definitions) {
 				return recordOf(ctx, populate, t, a[0], a[1].S)
 			}
 		})
-		d.bindRows(set+arguments, func(args []*types.T, _ *types.T) types.RowsFunc {
+		d.BindRows(set+arguments, func(args []*types.T, _ *types.T) types.RowsFunc {
 			t := args[0]
 			return func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 				if a[1].Null {
-					return &sliceRows{}, requireRowType(set, t)
+					return &SliceRows{}, requireRowType(set, t)
 				}
 				return recordsOf(ctx, set, t, a[0], a[1].S)
 			}
 		})
-		d.bind(prefix+"_to_record("+prefix+")", func(_ []*types.T, ret *types.T) types.EvalFunc {
+		d.Bind(prefix+"_to_record("+prefix+")", func(_ []*types.T, ret *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				return recordOf(ctx, prefix+"_to_record", ret, types.DNull, a[0].S)
 			}
 		})
-		d.bindRows(prefix+"_to_recordset("+prefix+")", func(_ []*types.T, ret *types.T) types.RowsFunc {
+		d.BindRows(prefix+"_to_recordset("+prefix+")", func(_ []*types.T, ret *types.T) types.RowsFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 				return recordsOf(ctx, prefix+"_to_recordset", ret, types.DNull, a[0].S)
 			}
@@ -45,9 +47,9 @@ func defineJSONRecords(d definitions) {
 	}
 }
 
-// populatedType returns the type of the rows that a call builds. If its result type t is a record with unknown columns,
+// PopulatedType returns the type of the rows that a call builds. If its result type t is a record with unknown columns,
 // that is the type of the base row.
-func populatedType(t *types.T, base types.Datum) *types.T {
+func PopulatedType(t *types.T, base types.Datum) *types.T {
 	if row, ok := base.Ref.(*types.Tuple); ok && t.OID == types.RecordOID && len(t.Fields) == 0 {
 		return row.RowType()
 	}
@@ -78,7 +80,7 @@ func checkRecordType(function string, t *types.T) error {
 }
 
 func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum, text string) (types.Datum, error) {
-	t = populatedType(t, base)
+	t = PopulatedType(t, base)
 	if err := checkRecordType(function, t); err != nil {
 		return types.DNull, err
 	}
@@ -107,7 +109,7 @@ func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *types.JSON
 func recordsOf(
 	ctx *types.Context, function string, t *types.T, base types.Datum, text string,
 ) (types.RowSource, error) {
-	t = populatedType(t, base)
+	t = PopulatedType(t, base)
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}
@@ -121,7 +123,7 @@ func recordsOf(
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
 	next := 0
-	return funcRows(func() ([]types.Datum, bool, error) {
+	return FuncRows(func() ([]types.Datum, bool, error) {
 		if next >= len(v.Items) {
 			return nil, false, nil
 		}
@@ -138,7 +140,7 @@ func recordsOf(
 
 // fieldsOf converts the members of an object to the fields of a row. Missing members are taken from the base row.
 func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) ([]types.Datum, error) {
-	out, err := fieldsOrNulls(t, base)
+	out, err := FieldsOrNulls(t, base)
 	if err != nil {
 		return nil, err
 	}
@@ -219,4 +221,15 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *types.JSONValue, key strin
 		return types.DNull, err
 	}
 	return types.ArrayOf(out), nil
+}
+
+// FieldsOrNulls returns a new slice with the fields of a row of the type t. They are all NULL if the row is.
+func FieldsOrNulls(t *types.T, row types.Datum) ([]types.Datum, error) {
+	fields := slices.Repeat([]types.Datum{types.DNull}, len(t.Fields))
+	if row.Null {
+		return fields, nil
+	}
+	own, err := t.Unpack(row.Tuple())
+	copy(fields, own)
+	return fields, err
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineJSONPaths(d definitions) {
+func defineJSONPaths(d Definitions) {
 	for _, suffix := range []string{"", "_tz"} {
 		signature := func(name string) string { return "jsonb_path_" + name + suffix + "(jsonb,jsonpath,jsonb,bool)" }
 		useZone := suffix != ""
@@ -33,24 +33,24 @@ func defineJSONPaths(d definitions) {
 			}
 			return values, nil
 		}
-		d.scalar(signature("exists"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature("exists"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.JSONPathExists(ctx, useZone, a[0].S, a[1].S, types.PathVariables{JSON: a[2].S}, a[3].Bool())
 		})
-		d.scalar(signature("match"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature("match"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.JSONPathMatch(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
-		d.rows(signature("query"), func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+		d.Rows(signature("query"), func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 			values, err := query(ctx, a, math.MaxInt)
-			return &valueRows{values: values}, err
+			return &ValueRows{Values: values}, err
 		})
-		d.scalar(signature("query_first"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature("query_first"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			values, err := query(ctx, a, 1)
 			if err != nil || len(values) == 0 {
 				return types.DNull, err
 			}
 			return values[0], nil
 		})
-		d.scalar(signature("query_array"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature("query_array"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			values, err := query(ctx, a, math.MaxInt)
 			if err != nil {
 				return types.DNull, err

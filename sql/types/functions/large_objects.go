@@ -17,9 +17,9 @@ const (
 
 // defineLargeObjects defines the functions that work with descriptors, which clients call for their own file-like
 // interfaces.
-func defineLargeObjects(d definitions) {
+func defineLargeObjects(d Definitions) {
 	number := func(signature string, f func(*types.Context, types.SessionFunctions, []types.Datum) (int64, error)) {
-		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		d.Session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			n, err := f(ctx, s, a)
 			return types.Int(n), err
 		})
@@ -49,7 +49,7 @@ func defineLargeObjects(d definitions) {
 	number("lowrite(int4,bytea)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (int64, error) {
 		return int64(len(a[1].S)), s.WriteLargeObject(ctx.Ctx, int(a[0].I), a[1].S)
 	})
-	d.session("loread(int4,int4)",
+	d.Session("loread(int4,int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			data, err := s.ReadLargeObject(ctx, int(a[0].I), a[1].I)
 			return types.String(string(data)), err
@@ -83,7 +83,7 @@ func defineLargeObjects(d definitions) {
 }
 
 // defineLargeObjectValues defines the functions that read or write a large object in one call.
-func defineLargeObjectValues(d definitions) {
+func defineLargeObjectValues(d Definitions) {
 	get := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		offset, length := int64(0), int64(math.MaxInt64)
 		if len(a) > 1 {
@@ -99,18 +99,18 @@ func defineLargeObjectValues(d definitions) {
 		})
 		return types.String(string(data)), err
 	}
-	d.session("lo_get(oid)", get)
-	d.session("lo_get(oid,int8,int4)", get)
+	d.Session("lo_get(oid)", get)
+	d.Session("lo_get(oid,int8,int4)", get)
 	put := func(ctx *types.Context, s types.SessionFunctions, oid types.OID, offset int64, data string) error {
 		return withLargeObject(ctx, s, oid, true, offset, func(descriptor int) error {
 			return s.WriteLargeObject(ctx.Ctx, descriptor, data)
 		})
 	}
-	d.session("lo_put(oid,int8,bytea)",
+	d.Session("lo_put(oid,int8,bytea)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			return types.Datum{}, put(ctx, s, types.OID(a[0].I), a[1].I, a[2].S)
 		})
-	d.session("lo_from_bytea(oid,bytea)",
+	d.Session("lo_from_bytea(oid,bytea)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			oid, err := s.CreateLargeObject(ctx.Ctx, types.OID(a[0].I))
 			if err == nil {

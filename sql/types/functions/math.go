@@ -47,9 +47,9 @@ func float1Err(f func(float64) (float64, error)) types.EvalFunc {
 	}
 }
 
-func defineMath(d definitions) {
+func defineMath(d Definitions) {
 	defineIntegers(d)
-	d.scalar("abs(float4)", float1(math.Abs))
+	d.Scalar("abs(float4)", float1(math.Abs))
 	for name, f := range map[string]func(float64) float64{
 		"abs": math.Abs, "ceil": math.Ceil, "ceiling": math.Ceil, "floor": math.Floor, "round": math.RoundToEven,
 		"dround": math.RoundToEven, "trunc": math.Trunc, "dtrunc": math.Trunc, "cbrt": math.Cbrt,
@@ -65,7 +65,7 @@ func defineMath(d definitions) {
 			return 0 // The sign of NaN is also 0.
 		},
 	} {
-		d.scalar(name+"(float8)", float1(f))
+		d.Scalar(name+"(float8)", float1(f))
 	}
 	for name, f := range map[string]func(float64) (float64, error){
 		"degrees": func(x float64) (float64, error) { return checked(x/(math.Pi/180), x) },
@@ -82,21 +82,21 @@ func defineMath(d definitions) {
 		"asind": within(-1, 1, asind), "acosd": within(-1, 1, acosd),
 		"sind": periodic(sind), "cosd": periodic(cosd), "tand": periodic(tand), "cotd": periodic(cotd),
 	} {
-		d.scalar(name+"(float8)", float1Err(f))
+		d.Scalar(name+"(float8)", float1Err(f))
 	}
-	d.scalar("atand(float8)", float1(func(x float64) float64 { return math.Atan(x) / atan1 * 45 }))
-	d.scalar("atan2(float8,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("atand(float8)", float1(func(x float64) float64 { return math.Atan(x) / atan1 * 45 }))
+	d.Scalar("atan2(float8,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Float(math.Atan2(a[0].Float(), a[1].Float())), nil
 	})
-	d.scalar("atan2d(float8,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("atan2d(float8,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Float(math.Atan2(a[0].Float(), a[1].Float()) / atan1 * 45), nil
 	})
 	power := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.FloatPower(a[0].Float(), a[1].Float())
 		return types.Float(v), err
 	}
-	d.scalar("power(float8,float8)", power)
-	d.scalar("pow(float8,float8)", power)
+	d.Scalar("power(float8,float8)", power)
+	d.Scalar("pow(float8,float8)", power)
 	defineRandom(d)
 	defineBuckets(d)
 }
@@ -330,20 +330,20 @@ func acosd(x float64) float64 {
 	return acosdFirst(x)
 }
 
-func defineIntegers(d definitions) {
+func defineIntegers(d Definitions) {
 	out := func(kind string) error {
 		return pgerror.New(pgerror.NumericValueOutOfRange,
 			map[string]string{"int2": "smallint", "int4": "integer", "int8": "bigint"}[kind]+" out of range")
 	}
 	limit := map[string]int64{"int2": math.MinInt16, "int4": math.MinInt32, "int8": math.MinInt64}
 	for kind, lowest := range limit {
-		d.scalar("abs("+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("abs("+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].I == lowest {
 				return types.DNull, out(kind)
 			}
 			return types.Int(max(a[0].I, -a[0].I)), nil
 		})
-		d.scalar("mod("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("mod("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			switch a[1].I {
 			case 0:
 				return types.DNull, errDivisionByZero()
@@ -355,14 +355,14 @@ func defineIntegers(d definitions) {
 		if kind == "int2" {
 			continue
 		}
-		d.scalar("gcd("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("gcd("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v := gcd(a[0].I, a[1].I)
 			if v == lowest || v == -lowest {
 				return types.DNull, out(kind)
 			}
 			return types.Int(v), nil
 		})
-		d.scalar("lcm("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("lcm("+kind+","+kind+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].I == 0 || a[1].I == 0 {
 				return types.Int(0), nil
 			}
@@ -376,7 +376,7 @@ func defineIntegers(d definitions) {
 			return types.Int(x * y), nil
 		})
 	}
-	d.scalar("factorial(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("factorial(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n := a[0].I
 		if n < 0 {
 			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange,
@@ -405,11 +405,11 @@ func gcd(a, b int64) int64 {
 	return max(a, -a)
 }
 
-func defineBuckets(d definitions) {
+func defineBuckets(d Definitions) {
 	errCount := func() error {
 		return pgerror.New(invalidWidthBucket, "count must be greater than zero")
 	}
-	d.scalar("width_bucket(float8,float8,float8,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("width_bucket(float8,float8,float8,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		x, low, high, count := a[0].Float(), a[1].Float(), a[2].Float(), a[3].I
 		switch {
 		case count <= 0:
@@ -440,7 +440,7 @@ func defineBuckets(d definitions) {
 		bucket := int64(float64(count) * ((x - low) / (high - low)))
 		return types.Int(min(bucket, count-1) + 1), nil
 	})
-	d.scalar("width_bucket(numeric,numeric,numeric,int4)",
+	d.Scalar("width_bucket(numeric,numeric,numeric,int4)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			x, low, high, count := a[0].Decimal(), a[1].Decimal(), a[2].Decimal(), a[3].I
 			switch {
@@ -473,7 +473,7 @@ func defineBuckets(d definitions) {
 			}
 			return types.Int(n + 1), nil
 		})
-	d.bind("width_bucket(anycompatible,anycompatiblearray)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("width_bucket(anycompatible,anycompatiblearray)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			thresholds := a[1].Array()

@@ -6,11 +6,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineMoney(d definitions) {
-	d.scalar("cash_words(money)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineMoney(d Definitions) {
+	d.Scalar("cash_words(money)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(amountInWords(a[0].I)), nil
 	})
-	d.aggregate("sum(money)", always(func() types.Accumulator {
+	d.Aggregate("sum(money)", Always(func() types.Accumulator {
 		add := types.Functions("cash_pl")[0].Eval
 		return &fold{
 			combine: func(ctx *types.Context, a, b types.Datum) (types.Datum, error) {

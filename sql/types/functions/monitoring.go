@@ -46,20 +46,20 @@ var databaseStatistics = map[string]string{
 	"deadlocks": "deadlocks", "sessions": "sessions", "stat_reset_time": "stats_reset",
 }
 
-func defineMonitoring(d definitions) {
+func defineMonitoring(d Definitions) {
 	for name, query := range viewFunctions {
 		rows := func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
-			s, err := sessionOf(ctx)
+			s, err := SessionOf(ctx)
 			if err != nil {
 				return nil, err
 			}
 			return s.RunInternalQuery(ctx.Statement(), query)
 		}
-		d.add(name+"()", types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: rows})
+		d.Add(name+"()", types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: rows})
 	}
 	// For an object without statistics, a count is 0 and a time is NULL.
 	statistic := func(name, query string) {
-		d.queryingScalar("pg_stat_get_"+name+"(oid)",
+		d.QueryingScalar("pg_stat_get_"+name+"(oid)",
 			queryValue(types.Datum{Null: strings.HasSuffix(name, "_time")}, query))
 	}
 	for name, column := range tableStatistics {
@@ -71,7 +71,7 @@ func defineMonitoring(d definitions) {
 	statistic("numscans", `SELECT seq_scan FROM pg_catalog.pg_stat_all_tables WHERE relid = $1
 		UNION ALL SELECT idx_scan FROM pg_catalog.pg_stat_all_indexes WHERE indexrelid = $1`)
 	// Cairn assigns no multixact IDs, so the next one is always the first, and 0 is not a valid one.
-	d.scalar("mxid_age(xid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("mxid_age(xid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].I == 0 {
 			return types.Int(math.MaxInt32), nil
 		}
@@ -79,14 +79,14 @@ func defineMonitoring(d definitions) {
 	})
 	defineWALPositions(d)
 	defineDirectories(d)
-	d.queryingScalar("pg_collation_actual_version(oid)", queryValue(types.DNull, `
+	d.QueryingScalar("pg_collation_actual_version(oid)", queryValue(types.DNull, `
 		SELECT CASE collprovider WHEN 'd' THEN datcollversion ELSE collversion END
 		FROM pg_catalog.pg_collation c, pg_catalog.pg_database
 		WHERE c.oid = $1 AND datname = pg_catalog.current_database()`))
-	d.queryingScalar("pg_database_collation_actual_version(oid)",
+	d.QueryingScalar("pg_database_collation_actual_version(oid)",
 		queryValue(types.DNull, "SELECT datcollversion FROM pg_catalog.pg_database WHERE oid = $1"))
-	d.session("pg_restore_attribute_stats(any)", refuseStatistics)
-	d.add("pg_restore_relation_stats(any)", types.Overload{RunsQueries: true, Bind: restoreRelationStatistics})
+	d.Session("pg_restore_attribute_stats(any)", refuseStatistics)
+	d.Add("pg_restore_relation_stats(any)", types.Overload{RunsQueries: true, Bind: restoreRelationStatistics})
 }
 
 // restoreRelationStatistics is pg_restore_relation_stats, whose arguments are pairs of a name and a value.
@@ -110,7 +110,7 @@ func restoreRelationStatistics(args []*types.T, _ *types.T) types.EvalFunc {
 					"there is no argument %q of type %s", name, args[i+1])
 			}
 		}
-		s, err := sessionOf(ctx)
+		s, err := SessionOf(ctx)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -128,7 +128,7 @@ func refuseStatistics(ctx *types.Context, s types.SessionFunctions, _ []types.Da
 
 // defineDirectories defines the functions with which monitoring tools list files. Cairn has no WAL segments. Its
 // temporary files have no names, so one row has their total size.
-func defineDirectories(d definitions) {
+func defineDirectories(d Definitions) {
 	const monitorRole, defaultTablespace = 3373, 1663
 	list := func(name string) types.RowsFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
@@ -140,9 +140,9 @@ func defineDirectories(d definitions) {
 			if !allowed.Bool() {
 				return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for function %s", name)
 			}
-			rows, size := &sliceRows{}, ctx.Session().TemporaryBytes()
+			rows, size := &SliceRows{}, ctx.Session().TemporaryBytes()
 			if name == "pg_ls_tmpdir" && size > 0 && (len(a) == 0 || a[0].I == defaultTablespace) {
-				rows.rows = [][]types.Datum{{types.String("spill"), types.Int(size), types.DNull}}
+				rows.Rows = [][]types.Datum{{types.String("spill"), types.Int(size), types.DNull}}
 			}
 			return rows, nil
 		}
@@ -151,20 +151,20 @@ func defineDirectories(d definitions) {
 		"pg_ls_tmpdir()", "pg_ls_tmpdir(oid)", "pg_ls_waldir()", "pg_ls_archive_statusdir()",
 	} {
 		name, _, _ := strings.Cut(signature, "(")
-		d.add(signature, types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: list(name)})
+		d.Add(signature, types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: list(name)})
 	}
 }
 
-// queryingScalar defines a scalar function that runs queries.
-func (d definitions) queryingScalar(signature string, eval types.EvalFunc) {
-	d.add(signature, types.Overload{RunsQueries: true, Eval: eval})
+// QueryingScalar defines a scalar function that runs queries.
+func (d Definitions) QueryingScalar(signature string, eval types.EvalFunc) {
+	d.Add(signature, types.Overload{RunsQueries: true, Eval: eval})
 }
 
 // queryValue returns a function that runs a query for one value, with its argument, an OID, in place of $1. Without a
 // row the result is otherwise.
 func queryValue(otherwise types.Datum, query string) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		s, err := sessionOf(ctx)
+		s, err := SessionOf(ctx)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -187,12 +187,12 @@ func queryValue(otherwise types.Datum, query string) types.EvalFunc {
 
 // defineWALPositions defines the functions about the write-ahead log as those of a primary without standbys. Package
 // sql defines those that return the current position.
-func defineWALPositions(d definitions) {
-	d.scalar("pg_is_wal_replay_paused()", func(*types.Context, []types.Datum) (types.Datum, error) {
+func defineWALPositions(d Definitions) {
+	d.Scalar("pg_is_wal_replay_paused()", func(*types.Context, []types.Datum) (types.Datum, error) {
 		return types.DNull, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "recovery is not in progress").
 			WithHint("Recovery control functions can only be executed during recovery.")
 	})
-	d.scalar("pg_wal_lsn_diff(pg_lsn,pg_lsn)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_wal_lsn_diff(pg_lsn,pg_lsn)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Functions("pg_lsn_mi")[0].Eval(ctx, a)
 	})
 }

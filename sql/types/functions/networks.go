@@ -10,30 +10,30 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineNetworks(d definitions) {
+func defineNetworks(d Definitions) {
 	of := func(f func(n types.Network) types.Datum) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return f(types.NetworkOf(a[0])), nil }
 	}
-	d.scalar("host(inet)", of(func(n types.Network) types.Datum { return types.String(n.HostText()) }))
-	d.scalar("abbrev(inet)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("host(inet)", of(func(n types.Network) types.Datum { return types.String(n.HostText()) }))
+	d.Scalar("abbrev(inet)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(types.Inet.Text(ctx, a[0])), nil
 	})
-	d.scalar("abbrev(cidr)", of(func(n types.Network) types.Datum { return types.String(abbreviateNetwork(n)) }))
-	d.scalar("family(inet)", of(func(n types.Network) types.Datum {
+	d.Scalar("abbrev(cidr)", of(func(n types.Network) types.Datum { return types.String(abbreviateNetwork(n)) }))
+	d.Scalar("family(inet)", of(func(n types.Network) types.Datum {
 		if n.Addr().Is4() {
 			return types.Int(4)
 		}
 		return types.Int(6)
 	}))
-	d.scalar("masklen(inet)", of(func(n types.Network) types.Datum { return types.Int(int64(n.Bits())) }))
-	d.scalar("network(inet)", of(func(n types.Network) types.Datum { return n.Network().Datum() }))
-	d.scalar("broadcast(inet)", of(func(n types.Network) types.Datum {
+	d.Scalar("masklen(inet)", of(func(n types.Network) types.Datum { return types.Int(int64(n.Bits())) }))
+	d.Scalar("network(inet)", of(func(n types.Network) types.Datum { return n.Network().Datum() }))
+	d.Scalar("broadcast(inet)", of(func(n types.Network) types.Datum {
 		return n.Map(func(address, host byte) byte { return address | host }).Datum()
 	}))
-	d.scalar("netmask(inet)", of(func(n types.Network) types.Datum {
+	d.Scalar("netmask(inet)", of(func(n types.Network) types.Datum {
 		return n.Map(func(_, host byte) byte { return ^host }).WithBits(n.MaxBits()).Datum()
 	}))
-	d.scalar("hostmask(inet)", of(func(n types.Network) types.Datum {
+	d.Scalar("hostmask(inet)", of(func(n types.Network) types.Datum {
 		return n.Map(func(_, host byte) byte { return host }).WithBits(n.MaxBits()).Datum()
 	}))
 	setLength := func(a []types.Datum) (types.Network, error) {
@@ -46,28 +46,28 @@ func defineNetworks(d definitions) {
 		}
 		return n.WithBits(width), nil
 	}
-	d.scalar("set_masklen(inet,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("set_masklen(inet,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n, err := setLength(a)
 		if err != nil {
 			return types.DNull, err
 		}
 		return n.Datum(), nil
 	})
-	d.scalar("set_masklen(cidr,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("set_masklen(cidr,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n, err := setLength(a)
 		if err != nil {
 			return types.DNull, err
 		}
 		return n.Network().Datum(), nil
 	})
-	d.scalar("inet_same_family(inet,inet)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("inet_same_family(inet,inet)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Bool(a[0].S[0] == a[1].S[0]), nil
 	})
-	d.scalar("inet_merge(inet,inet)", mergeNetworks)
+	d.Scalar("inet_merge(inet,inet)", mergeNetworks)
 
-	d.scalar("trunc(macaddr)", text1(func(s string) string { return s[:3] + "\x00\x00\x00" }))
-	d.scalar("trunc(macaddr8)", text1(func(s string) string { return s[:3] + "\x00\x00\x00\x00\x00" }))
-	d.scalar("macaddr8_set7bit(macaddr8)", text1(func(s string) string { return string([]byte{s[0] | 2}) + s[1:] }))
+	d.Scalar("trunc(macaddr)", text1(func(s string) string { return s[:3] + "\x00\x00\x00" }))
+	d.Scalar("trunc(macaddr8)", text1(func(s string) string { return s[:3] + "\x00\x00\x00\x00\x00" }))
+	d.Scalar("macaddr8_set7bit(macaddr8)", text1(func(s string) string { return string([]byte{s[0] | 2}) + s[1:] }))
 }
 
 // mergeNetworks returns the smallest network that contains both arguments.

@@ -255,14 +255,14 @@ func decimal1(f func(*apd.Decimal) (*apd.Decimal, error)) types.EvalFunc {
 	}
 }
 
-func defineNumeric(d definitions) {
-	d.scalar("abs(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
+func defineNumeric(d Definitions) {
+	d.Scalar("abs(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		if x.Negative {
 			return types.NegateNumeric(x), nil
 		}
 		return x, nil
 	}))
-	d.scalar("sign(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
+	d.Scalar("sign(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		if isNaN(x) {
 			return x, nil
 		}
@@ -275,21 +275,21 @@ func defineNumeric(d definitions) {
 		}
 		return out, nil
 	})
-	d.scalar("ceil(numeric)", ceiling)
-	d.scalar("ceiling(numeric)", ceiling)
-	d.scalar("floor(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
+	d.Scalar("ceil(numeric)", ceiling)
+	d.Scalar("ceiling(numeric)", ceiling)
+	d.Scalar("floor(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		out := roundTo(x, 0, false)
 		if x.Form == apd.Finite && x.Negative && out.Cmp(x) != 0 {
 			out = subtract(out, numericOne)
 		}
 		return out, nil
 	}))
-	d.scalar("round(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return roundTo(x, 0, true), nil }))
-	d.scalar("trunc(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
+	d.Scalar("round(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return roundTo(x, 0, true), nil }))
+	d.Scalar("trunc(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		return roundTo(x, 0, false), nil
 	}))
 	for name, round := range map[string]bool{"round": true, "trunc": false} {
-		d.scalar(name+"(numeric,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(name+"(numeric,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			// A numeric has at most this many digits before and after its decimal point.
 			const maxWholeDigits, maxScale = 131072, 16383
 			rounded := roundTo(a[0].Decimal(), int32(min(max(a[1].I, -maxWholeDigits-1), maxScale)), round)
@@ -299,19 +299,19 @@ func defineNumeric(d definitions) {
 			return types.Decimal(rounded), nil
 		})
 	}
-	d.scalar("scale(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("scale(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Decimal().Form != apd.Finite {
 			return types.DNull, nil
 		}
 		return types.Int(int64(scaleOf(a[0].Decimal()))), nil
 	})
-	d.scalar("min_scale(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("min_scale(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Decimal().Form != apd.Finite {
 			return types.DNull, nil
 		}
 		return types.Int(int64(scaleOf(trimScale(a[0].Decimal())))), nil
 	})
-	d.scalar("trim_scale(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return trimScale(x), nil }))
+	d.Scalar("trim_scale(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return trimScale(x), nil }))
 	defineNumericPowers(d)
 	defineNumericDivision(d)
 }
@@ -328,7 +328,7 @@ func trimScale(d *apd.Decimal) *apd.Decimal {
 	return quantize(d, max(scaleOf(d)-zeros, 0), false)
 }
 
-func defineNumericPowers(d definitions) {
+func defineNumericPowers(d Definitions) {
 	sqrt := decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		switch {
 		case isNaN(x):
@@ -391,17 +391,17 @@ func defineNumericPowers(d definitions) {
 		}
 		return types.Decimal(out), nil
 	}
-	d.scalar("sqrt(numeric)", sqrt)
-	d.scalar("numeric_sqrt(numeric)", sqrt)
-	d.scalar("exp(numeric)", exp)
-	d.scalar("numeric_exp(numeric)", exp)
-	d.scalar("ln(numeric)", ln)
-	d.scalar("numeric_ln(numeric)", ln)
-	d.scalar("log(numeric)", log10)
-	d.scalar("log10(numeric)", log10)
-	d.scalar("power(numeric,numeric)", power)
-	d.scalar("pow(numeric,numeric)", power)
-	d.scalar("log(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("sqrt(numeric)", sqrt)
+	d.Scalar("numeric_sqrt(numeric)", sqrt)
+	d.Scalar("exp(numeric)", exp)
+	d.Scalar("numeric_exp(numeric)", exp)
+	d.Scalar("ln(numeric)", ln)
+	d.Scalar("numeric_ln(numeric)", ln)
+	d.Scalar("log(numeric)", log10)
+	d.Scalar("log10(numeric)", log10)
+	d.Scalar("power(numeric,numeric)", power)
+	d.Scalar("pow(numeric,numeric)", power)
+	d.Scalar("log(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		out, err := log(a[0].Decimal(), a[1].Decimal())
 		if err != nil {
 			return types.DNull, err
@@ -410,7 +410,7 @@ func defineNumericPowers(d definitions) {
 	})
 }
 
-func defineNumericDivision(d definitions) {
+func defineNumericDivision(d Definitions) {
 	div := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		x, y := a[0].Decimal(), a[1].Decimal()
 		switch {
@@ -425,23 +425,23 @@ func defineNumericDivision(d definitions) {
 		}
 		return types.Decimal(divideTruncated(x, y)), nil
 	}
-	d.scalar("div(numeric,numeric)", div)
-	d.scalar("numeric_div_trunc(numeric,numeric)", div)
-	d.scalar("mod(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("div(numeric,numeric)", div)
+	d.Scalar("numeric_div_trunc(numeric,numeric)", div)
+	d.Scalar("mod(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		out, err := types.ModuloNumeric(a[0].Decimal(), a[1].Decimal())
 		if err != nil {
 			return types.DNull, err
 		}
 		return types.Decimal(out), nil
 	})
-	d.scalar("gcd(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("gcd(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		x, y := a[0].Decimal(), a[1].Decimal()
 		if x.Form != apd.Finite || y.Form != apd.Finite {
 			return types.Decimal(numericNaN), nil
 		}
 		return types.Decimal(numericGCD(x, y)), nil
 	})
-	d.scalar("lcm(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("lcm(numeric,numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		x, y := a[0].Decimal(), a[1].Decimal()
 		if x.Form != apd.Finite || y.Form != apd.Finite {
 			return types.Decimal(numericNaN), nil

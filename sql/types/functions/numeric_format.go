@@ -143,7 +143,7 @@ func (f *numberFormat) take(pattern string) error {
 	return nil
 }
 
-func defineNumberFormats(d definitions) {
+func defineNumberFormats(d Definitions) {
 	format := func(
 		a []types.Datum, value func(f *numberFormat) (digits string, scientific string),
 	) (types.Datum, error) {
@@ -163,7 +163,7 @@ func defineNumberFormats(d definitions) {
 		return types.String(f.format(digits, scientific)), nil
 	}
 	for _, name := range []string{"int4", "int8"} {
-		d.scalar("to_char("+name+",text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("to_char("+name+",text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if f, err := numberFormats.get(a[1].S, parseNumberFormat); err == nil && f.overflows(a[0].I) {
 				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")
 			}
@@ -175,7 +175,7 @@ func defineNumberFormats(d definitions) {
 			})
 		})
 	}
-	d.scalar("to_char(numeric,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_char(numeric,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if f, err := numberFormats.get(a[1].S, parseNumberFormat); err == nil && f.roman {
 			toInteger, _ := types.FindCast(types.Numeric, types.Int4, types.ExplicitCast)
 			if _, err := toInteger.Eval(ctx, a[0]); err != nil {
@@ -185,11 +185,11 @@ func defineNumberFormats(d definitions) {
 		return format(a, func(f *numberFormat) (string, string) { return f.decimalDigits(a[0].Decimal()) })
 	})
 	for name, digits := range map[string]int{"float4": 6, "float8": 15} {
-		d.scalar("to_char("+name+",text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("to_char("+name+",text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return format(a, func(f *numberFormat) (string, string) { return f.floatDigits(a[0].Float(), digits) })
 		})
 	}
-	d.scalar("to_number(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_number(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		f, err := numberFormats.get(a[1].S, parseNumberFormat)
 		if err != nil || a[1].S == "" {
 			return types.DNull, err

@@ -6,20 +6,20 @@ import (
 )
 
 // definePartitions defines the functions that describe partitioned tables and indexes.
-func definePartitions(d definitions) {
-	d.rows("pg_partition_ancestors(regclass)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+func definePartitions(d Definitions) {
+	d.Rows("pg_partition_ancestors(regclass)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		ancestors, err := partitionAncestors(ctx, a[0])
-		return &valueRows{values: ancestors}, err
+		return &ValueRows{Values: ancestors}, err
 	})
-	d.scalar("pg_partition_root(regclass)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_partition_root(regclass)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		ancestors, err := partitionAncestors(ctx, a[0])
 		if len(ancestors) == 0 {
 			return types.DNull, err
 		}
 		return ancestors[len(ancestors)-1], err
 	})
-	d.rows("pg_partition_tree(regclass)", partitionTree)
-	d.bind("satisfies_hash_partition(oid,int4,int4,any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Rows("pg_partition_tree(regclass)", partitionTree)
+	d.Bind("satisfies_hash_partition(oid,int4,int4,any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null || a[1].Null || a[2].Null {
 				return types.Bool(false), nil
@@ -36,7 +36,7 @@ func definePartitions(d definitions) {
 			if problem != "" {
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, problem)
 			}
-			session, err := sessionOf(ctx)
+			session, err := SessionOf(ctx)
 			if err != nil {
 				return types.DNull, err
 			}
@@ -48,7 +48,7 @@ func definePartitions(d definitions) {
 
 // partitionAncestors returns a relation and its ancestors, or nothing if it is not part of a partition tree.
 func partitionAncestors(ctx *types.Context, relation types.Datum) (ancestors []types.Datum, _ error) {
-	session, err := sessionOf(ctx)
+	session, err := SessionOf(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -67,11 +67,11 @@ func partitionTree(ctx *types.Context, a []types.Datum) (types.RowSource, error)
 		oid   types.OID
 		level int64
 	}
-	session, err := sessionOf(ctx)
+	session, err := SessionOf(ctx)
 	if err != nil {
 		return nil, err
 	}
-	rows := &sliceRows{}
+	rows := &SliceRows{}
 	for queue := []entry{{types.OID(a[0].I), 0}}; len(queue) > 0; queue = queue[1:] {
 		e := queue[0]
 		n, err := session.PartitionTreeNode(ctx.Ctx, e.oid)
@@ -82,7 +82,7 @@ func partitionTree(ctx *types.Context, a []types.Datum) (types.RowSource, error)
 			continue
 		}
 		parent := types.Datum{I: int64(n.Parent), Null: n.Parent == 0}
-		rows.rows = append(rows.rows,
+		rows.Rows = append(rows.Rows,
 			[]types.Datum{types.Int(int64(e.oid)), parent, types.Bool(n.IsLeaf), types.Int(e.level)})
 		for _, child := range n.Children {
 			queue = append(queue, entry{child, e.level + 1})

@@ -31,29 +31,29 @@ var privilegeFamilies = []privilegeFamily{
 	{"has_server_privilege", "pg_foreign_server", nil, "USAGE"},
 }
 
-func definePrivileges(d definitions) {
+func definePrivileges(d Definitions) {
 	for _, family := range privilegeFamilies {
 		for _, object := range []string{"text", "oid"} {
 			for _, role := range []string{"", "name,", "oid,"} {
-				d.session(family.function+"("+role+object+",text)", family.check(role, object))
+				d.Session(family.function+"("+role+object+",text)", family.check(role, object))
 			}
 		}
 	}
 	for _, object := range []string{"text", "oid"} {
 		for _, column := range []string{"text", "int2"} {
 			for _, role := range []string{"", "name,", "oid,"} {
-				d.session("has_column_privilege("+role+object+","+column+",text)",
+				d.Session("has_column_privilege("+role+object+","+column+",text)",
 					columnPrivilege(role, object, column))
 			}
 		}
 	}
 	for _, member := range []string{"name", "oid"} {
 		for _, role := range []string{"", "name,", "oid,"} {
-			d.session("pg_has_role("+role+member+",text)", roleMembership(role, member))
+			d.Session("pg_has_role("+role+member+",text)", roleMembership(role, member))
 		}
 	}
 	for _, role := range []string{"", "name,", "oid,"} {
-		d.session("has_parameter_privilege("+role+"text,text)", parameterPrivilege(role))
+		d.Session("has_parameter_privilege("+role+"text,text)", parameterPrivilege(role))
 	}
 	for _, kind := range []string{"oid", "text"} {
 		active := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
@@ -64,7 +64,7 @@ func definePrivileges(d definitions) {
 			is, err := s.RowSecurityActive(ctx.Ctx, table)
 			return types.Bool(is), err
 		}
-		d.session("row_security_active("+kind+")", active)
+		d.Session("row_security_active("+kind+")", active)
 	}
 }
 

@@ -22,17 +22,17 @@ func generatorOf(ctx *types.Context) *rand.Rand {
 	return rand.New(unseeded{})
 }
 
-func defineRandom(d definitions) {
-	d.scalar("random()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+func defineRandom(d Definitions) {
+	d.Scalar("random()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Float(generatorOf(ctx).Float64()), nil
 	})
-	d.scalar("random_normal(float8,float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("random_normal(float8,float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Float(a[0].Float() + a[1].Float()*generatorOf(ctx).NormFloat64()), nil
 	})
-	d.scalar("random(int4,int4)", randomInteger)
-	d.scalar("random(int8,int8)", randomInteger)
-	d.scalar("random(numeric,numeric)", randomNumeric)
-	d.scalar("setseed(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("random(int4,int4)", randomInteger)
+	d.Scalar("random(int8,int8)", randomInteger)
+	d.Scalar("random(numeric,numeric)", randomNumeric)
+	d.Scalar("setseed(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		seed := a[0].Float()
 		if !(seed >= -1 && seed <= 1) {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,

@@ -7,18 +7,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineRanges(d definitions) {
+func defineRanges(d Definitions) {
 	for name, subtype := range map[string]string{
 		"int4": "int4", "int8": "int8", "num": "numeric", "ts": "timestamp", "tstz": "timestamptz", "date": "date",
 	} {
-		d.bind(name+"range("+subtype+","+subtype+")", newRange)
-		d.bind(name+"range("+subtype+","+subtype+",text)", newRange)
-		d.bind(name+"multirange()", newMultirange)
-		d.bind(name+"multirange(_"+name+"range)", newMultirange)
+		d.Bind(name+"range("+subtype+","+subtype+")", newRange)
+		d.Bind(name+"range("+subtype+","+subtype+",text)", newRange)
+		d.Bind(name+"multirange()", newMultirange)
+		d.Bind(name+"multirange(_"+name+"range)", newMultirange)
 	}
-	d.bind("multirange(anyrange)", newMultirange)
+	d.Bind("multirange(anyrange)", newMultirange)
 	for _, t := range []string{"anyrange", "anymultirange"} {
-		d.scalar("isempty("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("isempty("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(len(a[0].Ranges()) == 0), nil
 		})
 		for _, upper := range []bool{false, true} {
@@ -26,25 +26,25 @@ func defineRanges(d definitions) {
 			if upper {
 				name = "upper"
 			}
-			d.scalar(name+"("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			d.Scalar(name+"("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 				if b, ok := boundOf(a[0], upper); ok && !b.Infinite {
 					return b.Value, nil
 				}
 				return types.DNull, nil
 			})
-			d.scalar(name+"_inc("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			d.Scalar(name+"_inc("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 				b, _ := boundOf(a[0], upper)
 				return types.Bool(b.Inclusive), nil
 			})
-			d.scalar(name+"_inf("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			d.Scalar(name+"_inf("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 				b, _ := boundOf(a[0], upper)
 				return types.Bool(b.Infinite), nil
 			})
 		}
-		d.aggregate("range_agg("+t+")", func(_ []*types.T, ret *types.T) func() types.Accumulator {
+		d.Aggregate("range_agg("+t+")", func(_ []*types.T, ret *types.T) func() types.Accumulator {
 			return func() types.Accumulator { return &rangeUnion{t: ret} }
 		})
-		d.aggregate("range_intersect_agg("+t+")", func(_ []*types.T, ret *types.T) func() types.Accumulator {
+		d.Aggregate("range_intersect_agg("+t+")", func(_ []*types.T, ret *types.T) func() types.Accumulator {
 			return func() types.Accumulator {
 				return &fold{combine: func(_ *types.Context, a, b types.Datum) (types.Datum, error) {
 					return intersection(ret, a, b), nil
@@ -52,12 +52,12 @@ func defineRanges(d definitions) {
 			}
 		})
 	}
-	d.bind("range_merge(anyrange,anyrange)", func(_ []*types.T, ret *types.T) types.EvalFunc {
+	d.Bind("range_merge(anyrange,anyrange)", func(_ []*types.T, ret *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.RangeOf(types.SpanRanges(ret.Subtype, a[0].Range(), a[1].Range())), nil
 		}
 	})
-	d.bind("range_merge(anymultirange)", func(_ []*types.T, ret *types.T) types.EvalFunc {
+	d.Bind("range_merge(anymultirange)", func(_ []*types.T, ret *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			span := &types.Range{Empty: true}
 			for _, r := range a[0].Ranges() {
@@ -66,12 +66,12 @@ func defineRanges(d definitions) {
 			return types.RangeOf(span), nil
 		}
 	})
-	d.rows("unnest(anymultirange)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.Rows("unnest(anymultirange)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		var values []types.Datum
 		for _, r := range a[0].Ranges() {
 			values = append(values, types.RangeOf(r))
 		}
-		return &valueRows{values: values}, nil
+		return &ValueRows{Values: values}, nil
 	})
 }
 

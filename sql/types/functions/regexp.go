@@ -101,8 +101,8 @@ func groups(s string, m []int) types.Datum {
 	return arrayOf(types.Text, elements)
 }
 
-// optional returns string argument i, or fallback if it was omitted.
-func optional(a []types.Datum, i int, fallback string) string {
+// Optional returns string argument i, or fallback if it was omitted.
+func Optional(a []types.Datum, i int, fallback string) string {
 	if i < len(a) {
 		return a[i].S
 	}
@@ -132,10 +132,10 @@ func byteOffset(s string, n int) int {
 	return len(s) + n - count
 }
 
-func defineRegularExpressions(d definitions) {
+func defineRegularExpressions(d Definitions) {
 	for _, flags := range []string{"", ",text"} {
-		d.scalar("regexp_match(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			p, err := compileSingle(ctx, "regexp_match()", a[1].S, optional(a, 2, ""))
+		d.Scalar("regexp_match(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			p, err := compileSingle(ctx, "regexp_match()", a[1].S, Optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
@@ -145,9 +145,9 @@ func defineRegularExpressions(d definitions) {
 			}
 			return groups(a[0].S, m), nil
 		})
-		d.rows("regexp_matches(text,text"+flags+")",
+		d.Rows("regexp_matches(text,text"+flags+")",
 			func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-				p, err := compilePattern(ctx, a[1].S, optional(a, 2, ""))
+				p, err := compilePattern(ctx, a[1].S, Optional(a, 2, ""))
 				if err != nil {
 					return nil, err
 				}
@@ -165,24 +165,24 @@ func defineRegularExpressions(d definitions) {
 						return nil, err
 					}
 				}
-				rows := &valueRows{}
+				rows := &ValueRows{}
 				for _, m := range found {
-					rows.values = append(rows.values, groups(a[0].S, m))
+					rows.Values = append(rows.Values, groups(a[0].S, m))
 				}
 				return rows, nil
 			})
-		d.scalar("regexp_split_to_array(text,text"+flags+")",
+		d.Scalar("regexp_split_to_array(text,text"+flags+")",
 			func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				parts, err := splitByPattern(ctx, "regexp_split_to_array()", a)
 				return arrayOf(types.Text, parts), err
 			})
-		d.rows("regexp_split_to_table(text,text"+flags+")",
+		d.Rows("regexp_split_to_table(text,text"+flags+")",
 			func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 				parts, err := splitByPattern(ctx, "regexp_split_to_table()", a)
-				return &valueRows{values: parts}, err
+				return &ValueRows{Values: parts}, err
 			})
-		d.scalar("regexp_like(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			p, err := compileSingle(ctx, "regexp_like()", a[1].S, optional(a, 2, ""))
+		d.Scalar("regexp_like(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			p, err := compileSingle(ctx, "regexp_like()", a[1].S, Optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
@@ -198,7 +198,7 @@ func defineRegularExpressions(d definitions) {
 // splitByPattern splits a string at the matches of a pattern. It ignores empty matches at either end and directly after
 // another match.
 func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]types.Datum, error) {
-	p, err := compileSingle(ctx, function, a[1].S, optional(a, 2, ""))
+	p, err := compileSingle(ctx, function, a[1].S, Optional(a, 2, ""))
 	if err != nil {
 		return nil, err
 	}
@@ -222,11 +222,11 @@ func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]typ
 	return append(parts, types.String(s[end:])), nil
 }
 
-func defineReplacement(d definitions) {
-	d.scalar("regexp_replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+func defineReplacement(d Definitions) {
+	d.Scalar("regexp_replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, "", 1, 1)
 	})
-	d.scalar("regexp_replace(text,text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("regexp_replace(text,text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if flags := a[3].S; flags != "" && flags[0] >= '0' && flags[0] <= '9' {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
 				"invalid regular expression option: \"%c\"", flags[0]).
@@ -250,11 +250,11 @@ func defineReplacement(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, optional(a, 5, ""), start, n)
+		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, Optional(a, 5, ""), start, n)
 	}
-	d.scalar("regexp_replace(text,text,text,int4)", extended)
-	d.scalar("regexp_replace(text,text,text,int4,int4)", extended)
-	d.scalar("regexp_replace(text,text,text,int4,int4,text)", extended)
+	d.Scalar("regexp_replace(text,text,text,int4)", extended)
+	d.Scalar("regexp_replace(text,text,text,int4,int4)", extended)
+	d.Scalar("regexp_replace(text,text,text,int4,int4,text)", extended)
 }
 
 // replacePattern replaces the nth match, or all matches if n is 0, starting at the character position start.
@@ -327,13 +327,13 @@ func appendReplacement(ctx *types.Context, out *strings.Builder, s, replacement 
 	return nil
 }
 
-func definePositions(d definitions) {
+func definePositions(d Definitions) {
 	count := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		start, err := parameter(a, 2, "start", 1, 1)
 		if err != nil {
 			return types.DNull, err
 		}
-		p, err := compileSingle(ctx, "regexp_count()", a[1].S, optional(a, 3, ""))
+		p, err := compileSingle(ctx, "regexp_count()", a[1].S, Optional(a, 3, ""))
 		if err != nil {
 			return types.DNull, err
 		}
@@ -344,9 +344,9 @@ func definePositions(d definitions) {
 		found, err := p.all(ctx, a[0].S, from, 0)
 		return types.Int(int64(len(found))), err
 	}
-	d.scalar("regexp_count(text,text)", count)
-	d.scalar("regexp_count(text,text,int4)", count)
-	d.scalar("regexp_count(text,text,int4,text)", count)
+	d.Scalar("regexp_count(text,text)", count)
+	d.Scalar("regexp_count(text,text,int4)", count)
+	d.Scalar("regexp_count(text,text,int4,text)", count)
 	instr := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		endOption := false
 		if len(a) > 4 {
@@ -356,7 +356,7 @@ func definePositions(d definitions) {
 			}
 			endOption = a[4].I == 1
 		}
-		m, err := nthMatch(ctx, "regexp_instr()", a, optional(a, 5, ""), 6)
+		m, err := nthMatch(ctx, "regexp_instr()", a, Optional(a, 5, ""), 6)
 		if err != nil || m == nil {
 			return types.Int(0), err
 		}
@@ -367,7 +367,7 @@ func definePositions(d definitions) {
 		return types.Int(int64(utf8.RuneCountInString(a[0].S[:at])) + 1), nil
 	}
 	substr := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		m, err := nthMatch(ctx, "regexp_substr()", a, optional(a, 4, ""), 5)
+		m, err := nthMatch(ctx, "regexp_substr()", a, Optional(a, 4, ""), 5)
 		if err != nil || m == nil {
 			return types.DNull, err
 		}
@@ -376,15 +376,15 @@ func definePositions(d definitions) {
 	for _, more := range []string{
 		"", ",int4", ",int4,int4", ",int4,int4,int4", ",int4,int4,int4,text", ",int4,int4,int4,text,int4",
 	} {
-		d.scalar("regexp_instr(text,text"+more+")", instr)
+		d.Scalar("regexp_instr(text,text"+more+")", instr)
 	}
 	for _, more := range []string{"", ",int4", ",int4,int4", ",int4,int4,text", ",int4,int4,text,int4"} {
-		d.scalar("regexp_substr(text,text"+more+")", substr)
+		d.Scalar("regexp_substr(text,text"+more+")", substr)
 	}
-	d.scalar("substring(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return substringByPattern(ctx, a[0].S, a[1].S)
 	})
-	d.scalar("substring(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		similar, err := similarPattern(a[1].S, a[2].S)
 		if err != nil {
 			return types.DNull, err
@@ -443,7 +443,7 @@ func substringByPattern(ctx *types.Context, s, text string) (types.Datum, error)
 	return types.String(s[m[0]:m[1]]), nil
 }
 
-func defineSimilar(d definitions) {
+func defineSimilar(d Definitions) {
 	escape := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		character := `\`
 		if len(a) > 1 {
@@ -458,9 +458,9 @@ func defineSimilar(d definitions) {
 		s, err := similarPattern(a[0].S, character)
 		return types.String(s), err
 	}
-	d.scalar("similar_to_escape(text)", escape)
-	d.scalar("similar_to_escape(text,text)", escape)
-	d.scalar("similar_escape(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("similar_to_escape(text)", escape)
+	d.Scalar("similar_to_escape(text,text)", escape)
+	d.Scalar("similar_escape(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].Null {
 			a = a[:1]
 		}
@@ -470,8 +470,8 @@ func defineSimilar(d definitions) {
 		s, err := types.LikeEscape(a[0].S, a[1].S)
 		return types.String(s), err
 	}
-	d.scalar("like_escape(text,text)", like)
-	d.scalar("like_escape(bytea,bytea)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("like_escape(text,text)", like)
+	d.Scalar("like_escape(bytea,bytea)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if len(a[1].S) > 1 {
 			return types.DNull, pgerror.New(pgerror.InvalidEscapeSequence, "invalid escape string").
 				WithHint("Escape string must be empty or one character.")

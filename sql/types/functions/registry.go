@@ -15,64 +15,65 @@ import (
 //go:embed pg_proc.tsv
 var declarationData string
 
-// definitions maps signatures to implementations.
-type definitions map[string]*types.Overload
+// Definitions maps signatures, such as "lpad(text,int4)", to implementations.
+type Definitions map[string]*types.Overload
 
-func (d definitions) add(signature string, o types.Overload) {
+// Add defines a function of any kind.
+func (d Definitions) Add(signature string, o types.Overload) {
 	if d[signature] != nil {
 		panic("functions: defined twice: " + signature)
 	}
 	d[signature] = &o
 }
 
-// scalar defines a scalar function whose implementation does not depend on the actual argument types.
-func (d definitions) scalar(signature string, eval types.EvalFunc) {
-	d.add(signature, types.Overload{Eval: eval})
+// Scalar defines a scalar function whose implementation does not depend on the actual argument types.
+func (d Definitions) Scalar(signature string, eval types.EvalFunc) {
+	d.Add(signature, types.Overload{Eval: eval})
 }
 
-// bind defines a scalar function whose implementation depends on the actual argument types.
-func (d definitions) bind(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
-	d.add(signature, types.Overload{Bind: bind})
+// Bind defines a scalar function whose implementation depends on the actual argument types.
+func (d Definitions) Bind(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
+	d.Add(signature, types.Overload{Bind: bind})
 }
 
-// rows defines a set-returning function.
-func (d definitions) rows(signature string, rows types.RowsFunc) {
-	d.add(signature, types.Overload{Kind: types.SetFunction, Rows: rows})
+// Rows defines a set-returning function.
+func (d Definitions) Rows(signature string, rows types.RowsFunc) {
+	d.Add(signature, types.Overload{Kind: types.SetFunction, Rows: rows})
 }
 
-// bindRows defines a set-returning function whose implementation depends on the actual argument types.
-func (d definitions) bindRows(signature string, bind func(args []*types.T, ret *types.T) types.RowsFunc) {
-	d.add(signature, types.Overload{Kind: types.SetFunction, BindRows: bind})
+// BindRows defines a set-returning function whose implementation depends on the actual argument types.
+func (d Definitions) BindRows(signature string, bind func(args []*types.T, ret *types.T) types.RowsFunc) {
+	d.Add(signature, types.Overload{Kind: types.SetFunction, BindRows: bind})
 }
 
-// aggregate defines an aggregate that skips rows with a NULL argument.
-func (d definitions) aggregate(
+// Aggregate defines an aggregate that skips rows with a NULL argument.
+func (d Definitions) Aggregate(
 	signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator,
 ) {
-	d.add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate})
+	d.Add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate})
 }
 
-// aggregateNulls defines an aggregate that also receives rows with NULL arguments.
-func (d definitions) aggregateNulls(
+// AggregateNulls defines an aggregate that also receives rows with NULL arguments.
+func (d Definitions) AggregateNulls(
 	signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator,
 ) {
-	d.add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate, CalledOnNull: true})
+	d.Add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate, CalledOnNull: true})
 }
 
-// window defines a window function.
-func (d definitions) window(signature string, window func(args []*types.T, ret *types.T) types.WindowFunc) {
-	d.add(signature, types.Overload{Kind: types.WindowFunction, Window: window, CalledOnNull: true})
+// Window defines a window function.
+func (d Definitions) Window(signature string, window func(args []*types.T, ret *types.T) types.WindowFunc) {
+	d.Add(signature, types.Overload{Kind: types.WindowFunction, Window: window, CalledOnNull: true})
 }
 
 // define returns all of the package's implementations.
-func define() definitions {
-	d := definitions{}
-	for _, group := range []func(definitions){
+func define() Definitions {
+	d := Definitions{}
+	for _, group := range []func(Definitions){
 		defineStrings, defineBytes, defineRegularExpressions, defineMath, defineNumeric, defineTime, defineTimeFormats,
 		defineJSONBuilding, defineJSON, defineJSONRecords, defineArrays, defineSets, defineSequences, defineSession,
 		defineCatalog, definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets,
 		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
-		defineJSONPaths, defineTextSearch, defineGeometry, defineCitext, defineUUIDs, defineXML,
+		defineJSONPaths, defineTextSearch, defineGeometry, defineUUIDs, defineXML,
 		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues, defineMonitoring,
 		defineConstants, defineArrayOrder, defineInputValidity,
 	} {
@@ -96,7 +97,7 @@ type declaration struct {
 	defaults      string
 	withinGroup   bool
 	directArgs    int
-	symbol        string // only in extension_functions.tsv
+	symbol        string // only in the tables of extensions
 	description   string
 }
 
@@ -138,7 +139,6 @@ func init() {
 		}
 	}
 	types.Register(slices.Concat(overloads, xmlSyntax(), sqlJSON())...)
-	registerMembers()
 	types.RegisterPathDatetimeParser(readPathDatetime)
 }
 
@@ -150,13 +150,13 @@ func (f *declaration) complete(o *types.Overload) {
 		o.CalledOnNull = !f.strict
 	}
 	for _, name := range f.args {
-		o.Args = append(o.Args, typeNamed(name))
+		o.Args = append(o.Args, TypeNamed(name))
 	}
-	o.Return = typeNamed(f.ret)
+	o.Return = TypeNamed(f.ret)
 	for _, out := range f.outs {
 		name, typeName, _ := strings.Cut(out, ":")
 		o.ReturnNames = append(o.ReturnNames, name)
-		o.ReturnTypes = append(o.ReturnTypes, typeNamed(typeName))
+		o.ReturnTypes = append(o.ReturnTypes, TypeNamed(typeName))
 	}
 	if len(o.ReturnTypes) == 1 {
 		o.OutName = o.ReturnNames[0]
@@ -188,7 +188,8 @@ func defaultValue(t *types.T, text string) types.Datum {
 	return value
 }
 
-func typeNamed(name string) *types.T {
+// TypeNamed returns a type of pg_catalog or of a registered extension. It panics if there is none.
+func TypeNamed(name string) *types.T {
 	t, ok := types.ByName(name)
 	if !ok {
 		t, ok = types.MemberType(name)
@@ -199,8 +200,8 @@ func typeNamed(name string) *types.T {
 	return t
 }
 
-// sessionOf returns the session, or 55000 if there is none.
-func sessionOf(ctx *types.Context) (types.SessionFunctions, error) {
+// SessionOf returns the session, or 55000 if there is none.
+func SessionOf(ctx *types.Context) (types.SessionFunctions, error) {
 	if ctx.Session() == nil {
 		return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "function cannot be called outside of a session")
 	}
@@ -225,35 +226,38 @@ func arrayOf(element *types.T, elements []types.Datum) types.Datum {
 	return types.ArrayOf(a)
 }
 
-// sliceRows is a RowSource over precomputed rows.
-type sliceRows struct {
-	rows [][]types.Datum
+// SliceRows is a RowSource over precomputed rows.
+type SliceRows struct {
+	Rows [][]types.Datum
 	next int
 }
 
-func (s *sliceRows) Next() ([]types.Datum, bool, error) {
-	if s.next >= len(s.rows) {
+// Next implements types.RowSource.
+func (s *SliceRows) Next() ([]types.Datum, bool, error) {
+	if s.next >= len(s.Rows) {
 		return nil, false, nil
 	}
 	s.next++
-	return s.rows[s.next-1], true, nil
+	return s.Rows[s.next-1], true, nil
 }
 
-// valueRows is a single-column RowSource over precomputed values.
-type valueRows struct {
-	values []types.Datum
+// ValueRows is a single-column RowSource over precomputed values.
+type ValueRows struct {
+	Values []types.Datum
 	next   int
 }
 
-func (s *valueRows) Next() ([]types.Datum, bool, error) {
-	if s.next >= len(s.values) {
+// Next implements types.RowSource.
+func (s *ValueRows) Next() ([]types.Datum, bool, error) {
+	if s.next >= len(s.Values) {
 		return nil, false, nil
 	}
 	s.next++
-	return s.values[s.next-1 : s.next], true, nil
+	return s.Values[s.next-1 : s.next], true, nil
 }
 
-// funcRows adapts a function to the RowSource interface.
-type funcRows func() ([]types.Datum, bool, error)
+// FuncRows adapts a function to the RowSource interface.
+type FuncRows func() ([]types.Datum, bool, error)
 
-func (f funcRows) Next() ([]types.Datum, bool, error) { return f() }
+// Next implements types.RowSource.
+func (f FuncRows) Next() ([]types.Datum, bool, error) { return f() }

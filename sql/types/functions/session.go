@@ -15,10 +15,10 @@ import (
 // sessionFunc implements a function that needs the session.
 type sessionFunc func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error)
 
-// session defines a scalar function that needs the session.
-func (d definitions) session(signature string, f sessionFunc) {
-	d.scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		s, err := sessionOf(ctx)
+// Session defines a scalar function that needs the session.
+func (d Definitions) Session(signature string, f sessionFunc) {
+	d.Scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		s, err := SessionOf(ctx)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -34,18 +34,18 @@ func textOrNull(s string, ok bool, err error) (types.Datum, error) {
 	return types.String(s), nil
 }
 
-func defineSequences(d definitions) {
-	d.session("nextval(regclass)",
+func defineSequences(d Definitions) {
+	d.Session("nextval(regclass)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			v, err := s.NextValue(ctx.Ctx, types.OID(a[0].I), ctx.Call)
 			return types.Int(v), err
 		})
-	d.session("currval(regclass)",
+	d.Session("currval(regclass)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			v, err := s.CurrentValue(ctx.Ctx, types.OID(a[0].I))
 			return types.Int(v), err
 		})
-	d.session("lastval()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	d.Session("lastval()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		v, err := s.LastValue(ctx.Ctx)
 		return types.Int(v), err
 	})
@@ -53,9 +53,9 @@ func defineSequences(d definitions) {
 		called := len(a) < 3 || a[2].Bool()
 		return a[1], s.SetValue(ctx.Ctx, types.OID(a[0].I), a[1].I, called)
 	}
-	d.session("setval(regclass,int8)", set)
-	d.session("setval(regclass,int8,bool)", set)
-	d.session("pg_sequence_last_value(regclass)",
+	d.Session("setval(regclass,int8)", set)
+	d.Session("setval(regclass,int8,bool)", set)
+	d.Session("pg_sequence_last_value(regclass)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			if err := s.RequireSequenceAccess(ctx.Ctx, types.OID(a[0].I)); err != nil {
 				return types.DNull, err
@@ -66,7 +66,7 @@ func defineSequences(d definitions) {
 			}
 			return types.Int(v), nil
 		})
-	d.session("pg_sequence_parameters(oid)",
+	d.Session("pg_sequence_parameters(oid)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			p, err := s.SequenceParameters(ctx.Ctx, types.OID(a[0].I))
 			if err != nil {
@@ -81,13 +81,13 @@ func defineSequences(d definitions) {
 				},
 			}), nil
 		})
-	d.session("pg_get_serial_sequence(text,text)",
+	d.Session("pg_get_serial_sequence(text,text)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			return textOrNull(s.SerialSequence(ctx.Ctx, a[0].S, a[1].S))
 		})
 }
 
-func defineSession(d definitions) {
+func defineSession(d Definitions) {
 	defineIdentity(d)
 	defineSettings(d)
 	defineConnection(d)
@@ -95,24 +95,24 @@ func defineSession(d definitions) {
 	defineServer(d)
 }
 
-func defineIdentity(d definitions) {
+func defineIdentity(d Definitions) {
 	for _, name := range []string{"current_user", "getpgusername"} {
-		d.session(name+"()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+		d.Session(name+"()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.String(s.CurrentUser()), nil
 		})
 	}
-	d.session("session_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	d.Session("session_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.String(s.SessionUser()), nil
 	})
-	d.session("system_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	d.Session("system_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		identity := s.SystemUser()
 		return types.Datum{S: identity, Null: identity == ""}, nil
 	})
-	d.session("current_database()",
+	d.Session("current_database()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.String(s.CurrentDatabase()), nil
 		})
-	d.session("current_schema()",
+	d.Session("current_schema()",
 		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			path, err := s.SearchPath(ctx.Ctx, false)
 			if err != nil || len(path) == 0 {
@@ -120,7 +120,7 @@ func defineIdentity(d definitions) {
 			}
 			return types.String(path[0]), nil
 		})
-	d.session("current_schemas(bool)",
+	d.Session("current_schemas(bool)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			path, err := s.SearchPath(ctx.Ctx, a[0].Bool())
 			if err != nil {
@@ -132,16 +132,16 @@ func defineIdentity(d definitions) {
 			}
 			return arrayOf(types.Name, elements), nil
 		})
-	d.session("version()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	d.Session("version()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.String(s.Version()), nil
 	})
-	d.session("current_query()",
+	d.Session("current_query()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.String(s.CurrentQuery()), nil
 		})
 }
 
-func defineSettings(d definitions) {
+func defineSettings(d Definitions) {
 	current := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		value, ok := s.Setting(ctx.Ctx, a[0].S)
 		switch {
@@ -152,9 +152,9 @@ func defineSettings(d definitions) {
 		}
 		return types.DNull, pgerror.Newf(pgerror.UndefinedObject, "unrecognized configuration parameter \"%s\"", a[0].S)
 	}
-	d.session("current_setting(text)", current)
-	d.session("current_setting(text,bool)", current)
-	d.session("set_config(text,text,bool)",
+	d.Session("current_setting(text)", current)
+	d.Session("current_setting(text,bool)", current)
+	d.Session("set_config(text,text,bool)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "SET requires parameter name")
@@ -164,22 +164,22 @@ func defineSettings(d definitions) {
 		})
 }
 
-func defineConnection(d definitions) {
-	d.session("pg_backend_pid()",
+func defineConnection(d Definitions) {
+	d.Session("pg_backend_pid()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(int64(s.BackendPID())), nil
 		})
 	for end, of := range map[string]func(types.SessionFunctions) netip.AddrPort{
 		"client": types.SessionFunctions.ClientAddress, "server": types.SessionFunctions.ServerAddress,
 	} {
-		d.session("inet_"+end+"_port()",
+		d.Session("inet_"+end+"_port()",
 			func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 				if !of(s).IsValid() {
 					return types.DNull, nil
 				}
 				return types.Int(int64(of(s).Port())), nil
 			})
-		d.session("inet_"+end+"_addr()",
+		d.Session("inet_"+end+"_addr()",
 			func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 				if !of(s).IsValid() {
 					return types.DNull, nil
@@ -188,12 +188,12 @@ func defineConnection(d definitions) {
 				return types.Network{Prefix: netip.PrefixFrom(address, address.BitLen())}.Datum(), nil
 			})
 	}
-	d.session("pg_cancel_backend(int4)",
+	d.Session("pg_cancel_backend(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			found, err := s.CancelBackend(ctx.Ctx, int32(a[0].I))
 			return backendAnswer(s, a[0].I, found, err)
 		})
-	d.session("pg_terminate_backend(int4,int8)",
+	d.Session("pg_terminate_backend(int4,int8)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			if a[1].I < 0 {
 				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "\"timeout\" must not be negative")
@@ -206,19 +206,19 @@ func defineConnection(d definitions) {
 			}
 			return backendAnswer(s, a[0].I, found, err)
 		})
-	d.session("pg_blocking_pids(int4)",
+	d.Session("pg_blocking_pids(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
 			return pidArray(pids), err
 		})
-	d.session("pg_isolation_test_session_is_blocked(int4,_int4)",
+	d.Session("pg_isolation_test_session_is_blocked(int4,_int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
 			blocks := func(pid types.Datum) bool { return !pid.Null && slices.Contains(pids, int32(pid.I)) }
 			return types.Bool(slices.ContainsFunc(a[1].Array().Elems, blocks) ||
 				len(s.SafeSnapshotBlockers(ctx.Ctx, int32(a[0].I))) > 0), err
 		})
-	d.session("pg_safe_snapshot_blocking_pids(int4)",
+	d.Session("pg_safe_snapshot_blocking_pids(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			return pidArray(s.SafeSnapshotBlockers(ctx.Ctx, int32(a[0].I))), nil
 		})
@@ -239,7 +239,7 @@ func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (
 	return types.Bool(found), err
 }
 
-func defineTransactions(d definitions) {
+func defineTransactions(d Definitions) {
 	current := func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		id, err := s.ShownTransactionID(ctx.Ctx, true)
 		return types.Int(int64(id)), err
@@ -251,16 +251,16 @@ func defineTransactions(d definitions) {
 		}
 		return types.Int(int64(id)), nil
 	}
-	d.session("txid_current()", current)
-	d.session("pg_current_xact_id()", current)
-	d.session("txid_current_if_assigned()", assigned)
-	d.session("pg_current_xact_id_if_assigned()", assigned)
+	d.Session("txid_current()", current)
+	d.Session("pg_current_xact_id()", current)
+	d.Session("txid_current_if_assigned()", assigned)
+	d.Session("pg_current_xact_id_if_assigned()", assigned)
 	status := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		return textOrNull(s.TransactionStatus(ctx.Statement(), uint64(a[0].I)))
 	}
-	d.session("txid_status(int8)", status)
-	d.session("pg_xact_status(xid8)", status)
-	d.session("age(xid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+	d.Session("txid_status(int8)", status)
+	d.Session("pg_xact_status(xid8)", status)
+	d.Session("age(xid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		const firstNormalID = 3
 		if a[0].I < firstNormalID {
 			return types.Int(math.MaxInt32), nil
@@ -268,10 +268,10 @@ func defineTransactions(d definitions) {
 		now, err := s.RecentTransactionID(ctx.Ctx)
 		return types.Int(int64(int32(uint32(now) - uint32(a[0].I)))), err
 	})
-	d.scalar("xid8cmp(xid8,xid8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("xid8cmp(xid8,xid8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.Xid8, a[0], a[1]))), nil
 	})
-	d.session("pg_export_snapshot()",
+	d.Session("pg_export_snapshot()",
 		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			id, err := s.ExportSnapshot(ctx.Ctx)
 			return types.String(id), err
@@ -283,29 +283,29 @@ func defineTransactions(d definitions) {
 }
 
 // defineSnapshots defines the functions on pg_snapshot and txid_snapshot.
-func defineSnapshots(d definitions) {
+func defineSnapshots(d Definitions) {
 	for _, names := range [][]string{
 		{"pg_snapshot", "pg_visible_in_snapshot(xid8,", "pg_current_snapshot()"},
 		{"txid_snapshot", "txid_visible_in_snapshot(int8,", "txid_current_snapshot()"},
 	} {
 		t := names[0]
-		d.scalar(t+"_xmin("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(t+"_xmin("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Int(int64(a[0].Snapshot().Minimum)), nil
 		})
-		d.scalar(t+"_xmax("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(t+"_xmax("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Int(int64(a[0].Snapshot().Maximum)), nil
 		})
-		d.rows(t+"_xip("+t+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			rows := &valueRows{}
+		d.Rows(t+"_xip("+t+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+			rows := &ValueRows{}
 			for _, id := range a[0].Snapshot().Running {
-				rows.values = append(rows.values, types.Int(int64(id)))
+				rows.Values = append(rows.Values, types.Int(int64(id)))
 			}
 			return rows, nil
 		})
-		d.scalar(names[1]+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(names[1]+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(a[1].Snapshot().Sees(uint64(a[0].I))), nil
 		})
-		d.session(names[2], func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+		d.Session(names[2], func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			snapshot, err := s.CurrentSnapshot(ctx.Statement())
 			if err != nil {
 				return types.DNull, err
@@ -315,7 +315,7 @@ func defineSnapshots(d definitions) {
 	}
 }
 
-func defineAdvisoryLocks(d definitions) {
+func defineAdvisoryLocks(d Definitions) {
 	named := func(l types.AdvisoryLock, a []types.Datum) types.AdvisoryLock {
 		l.Form, l.Number = 1, a[0].I
 		if len(a) == 2 {
@@ -346,14 +346,14 @@ func defineAdvisoryLocks(d definitions) {
 			return types.Bool(held), err
 		}
 		for _, arguments := range []string{"(int8)", "(int4,int4)"} {
-			d.session("pg_advisory_"+suffix+arguments, wait)
-			d.session("pg_try_advisory_"+suffix+arguments, try)
+			d.Session("pg_advisory_"+suffix+arguments, wait)
+			d.Session("pg_try_advisory_"+suffix+arguments, try)
 			if !l.Transaction {
-				d.session("pg_advisory_un"+suffix+arguments, unlock)
+				d.Session("pg_advisory_un"+suffix+arguments, unlock)
 			}
 		}
 	}
-	d.session("pg_advisory_unlock_all()",
+	d.Session("pg_advisory_unlock_all()",
 		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			s.AdvisoryUnlockAll(ctx.Ctx)
 			return types.Datum{}, nil
@@ -375,17 +375,17 @@ func isOtherTemporarySchema(ctx *types.Context, s types.SessionFunctions, a []ty
 	return types.Bool(a[0].I != own.I && strings.HasPrefix(name, "pg_temp_")), err
 }
 
-func defineServer(d definitions) {
-	d.session("pg_is_other_temp_schema(oid)", isOtherTemporarySchema)
-	d.session("pg_my_temp_schema()", ownTemporarySchema)
+func defineServer(d Definitions) {
+	d.Session("pg_is_other_temp_schema(oid)", isOtherTemporarySchema)
+	d.Session("pg_my_temp_schema()", ownTemporarySchema)
 	defineTriggers(d)
-	d.session("pg_postmaster_start_time()",
+	d.Session("pg_postmaster_start_time()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.ServerStartTime()), nil
 		})
 	defineIndexProperties(d)
-	d.rows("pg_timezone_names()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
-		rows := &sliceRows{}
+	d.Rows("pg_timezone_names()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
+		rows := &SliceRows{}
 		for _, name := range types.TimeZoneNames() {
 			location, err := types.LoadLocation(name)
 			if err != nil {
@@ -393,7 +393,7 @@ func defineServer(d definitions) {
 			}
 			moment := types.TimeOf(ctx.StatementTime).In(location)
 			abbreviation, offset := moment.Zone()
-			rows.rows = append(rows.rows, []types.Datum{
+			rows.Rows = append(rows.Rows, []types.Datum{
 				types.String(name), types.String(abbreviation),
 				types.IntervalOf(types.IntervalValue{Micros: int64(offset) * microsPerSecond}),
 				types.Bool(moment.IsDST()),
@@ -401,38 +401,38 @@ func defineServer(d definitions) {
 		}
 		return rows, nil
 	})
-	d.rows("pg_timezone_abbrevs()", func(*types.Context, []types.Datum) (types.RowSource, error) {
-		rows := &sliceRows{}
+	d.Rows("pg_timezone_abbrevs()", func(*types.Context, []types.Datum) (types.RowSource, error) {
+		rows := &SliceRows{}
 		for _, z := range types.TimeZoneAbbreviations() {
-			rows.rows = append(rows.rows, []types.Datum{types.String(z.Name),
+			rows.Rows = append(rows.Rows, []types.Datum{types.String(z.Name),
 				types.IntervalOf(types.IntervalValue{Micros: int64(z.Offset) * microsPerSecond}), types.Bool(z.Summer)})
 		}
 		return rows, nil
 	})
-	d.session("pg_conf_load_time()",
+	d.Session("pg_conf_load_time()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.SettingsLoadTime()), nil
 		})
 }
 
 // defineIndexProperties defines the functions that report index capabilities.
-func defineIndexProperties(d definitions) {
+func defineIndexProperties(d Definitions) {
 	answer := func(has, known bool, err error) (types.Datum, error) {
 		if !known {
 			return types.DNull, err
 		}
 		return types.Bool(has), err
 	}
-	d.session("pg_indexam_has_property(oid,text)",
+	d.Session("pg_indexam_has_property(oid,text)",
 		func(_ *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			has, known := s.IndexMethodProperty(types.OID(a[0].I), a[1].S)
 			return answer(has, known, nil)
 		})
-	d.session("pg_index_has_property(regclass,text)",
+	d.Session("pg_index_has_property(regclass,text)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			return answer(s.IndexProperty(ctx.Ctx, types.OID(a[0].I), 0, a[1].S))
 		})
-	d.session("pg_index_column_has_property(regclass,int4,text)",
+	d.Session("pg_index_column_has_property(regclass,int4,text)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			if a[1].I <= 0 {
 				return types.DNull, nil
@@ -445,7 +445,7 @@ func defineIndexProperties(d definitions) {
 		"brin_summarize_range(regclass,int8)", "brin_desummarize_range(regclass,int8)",
 	} {
 		method, _, _ := strings.Cut(signature, "_")
-		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		d.Session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			const lastBlock = 1<<32 - 1
 			if len(a) > 1 && (a[1].I < 0 || a[1].I > lastBlock) {
 				return types.DNull, pgerror.Newf(pgerror.NumericValueOutOfRange,

@@ -14,7 +14,7 @@ func errStepZero() error {
 	return pgerror.New(pgerror.InvalidParameterValue, "step size cannot equal zero")
 }
 
-func defineSets(d definitions) {
+func defineSets(d Definitions) {
 	for _, name := range []string{"int4", "int8"} {
 		limit := int64(math.MaxInt64)
 		if name == "int4" {
@@ -30,12 +30,12 @@ func defineSets(d definitions) {
 			}
 			return &integerSeries{next: a[0].I, end: a[1].I, step: step, limit: limit}, nil
 		}
-		d.rows("generate_series("+name+","+name+")", series)
-		d.rows("generate_series("+name+","+name+","+name+")", series)
+		d.Rows("generate_series("+name+","+name+")", series)
+		d.Rows("generate_series("+name+","+name+","+name+")", series)
 	}
-	d.rows("generate_series(numeric,numeric)", numericSeries)
-	d.rows("generate_series(numeric,numeric,numeric)", numericSeries)
-	d.rows("generate_series(timestamp,timestamp,interval)",
+	d.Rows("generate_series(numeric,numeric)", numericSeries)
+	d.Rows("generate_series(numeric,numeric,numeric)", numericSeries)
+	d.Rows("generate_series(timestamp,timestamp,interval)",
 		func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 			return timeSeries(a, nil)
 		})
@@ -46,23 +46,23 @@ func defineSets(d definitions) {
 		}
 		return timeSeries(a, location)
 	}
-	d.rows("generate_series(timestamptz,timestamptz,interval)", zonedSeries)
-	d.rows("generate_series(timestamptz,timestamptz,interval,text)", zonedSeries)
-	d.rows("unnest(anyarray)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		return &valueRows{values: a[0].Array().Elems}, nil
+	d.Rows("generate_series(timestamptz,timestamptz,interval)", zonedSeries)
+	d.Rows("generate_series(timestamptz,timestamptz,interval,text)", zonedSeries)
+	d.Rows("unnest(anyarray)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		return &ValueRows{Values: a[0].Array().Elems}, nil
 	})
 	// _pg_expandarray belongs to information_schema, whose views use it to number key columns. Drivers call it too.
-	d.rows("_pg_expandarray(_int2)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		rows := &sliceRows{}
+	d.Rows("_pg_expandarray(_int2)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		rows := &SliceRows{}
 		for i, x := range a[0].Array().Elems {
-			rows.rows = append(rows.rows, []types.Datum{x, types.Int(int64(i + 1))})
+			rows.Rows = append(rows.Rows, []types.Datum{x, types.Int(int64(i + 1))})
 		}
 		return rows, nil
 	})
 	subscripts := func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		array, n := a[0].Array(), a[1].I
 		if n < 1 || n > int64(len(array.Dims)) {
-			return &valueRows{}, nil
+			return &ValueRows{}, nil
 		}
 		low := int64(array.Bounds[n-1])
 		s := &integerSeries{next: low, end: low + int64(array.Dims[n-1]) - 1, step: 1, limit: math.MaxInt32}
@@ -71,8 +71,8 @@ func defineSets(d definitions) {
 		}
 		return s, nil
 	}
-	d.rows("generate_subscripts(anyarray,int4)", subscripts)
-	d.rows("generate_subscripts(anyarray,int4,bool)", subscripts)
+	d.Rows("generate_subscripts(anyarray,int4)", subscripts)
+	d.Rows("generate_subscripts(anyarray,int4,bool)", subscripts)
 }
 
 // integerSeries counts from next to end. It stops before overflowing limit, which is the maximum of its type.
@@ -113,7 +113,7 @@ func numericSeries(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		}
 	}
 	next, end := a[0].Decimal(), a[1].Decimal()
-	return funcRows(func() ([]types.Datum, bool, error) {
+	return FuncRows(func() ([]types.Datum, bool, error) {
 		if order := next.Cmp(end); !step.Negative && order > 0 || step.Negative && order < 0 {
 			return nil, false, nil
 		}
@@ -132,7 +132,7 @@ func timeSeries(a []types.Datum, location *time.Location) (types.RowSource, erro
 	if sign == 0 {
 		return nil, errStepZero()
 	}
-	return funcRows(func() ([]types.Datum, bool, error) {
+	return FuncRows(func() ([]types.Datum, bool, error) {
 		if sign > 0 && next > end || sign < 0 && next < end {
 			return nil, false, nil
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineStrings(d definitions) {
+func defineStrings(d Definitions) {
 	characters := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(utf8.RuneCountInString(a[0].S))), nil
 	}
@@ -23,37 +23,37 @@ func defineStrings(d definitions) {
 		return types.Int(int64(len(a[0].S)) * 8), nil
 	}
 	for _, name := range []string{"length", "char_length", "character_length"} {
-		d.scalar(name+"(text)", characters)
-		d.scalar(name+"(bpchar)", paddedCharacters)
+		d.Scalar(name+"(text)", characters)
+		d.Scalar(name+"(bpchar)", paddedCharacters)
 	}
-	d.scalar("length(bytea)", octets)
-	d.scalar("textlen(text)", characters)
-	d.scalar("octet_length(text)", octets)
-	d.scalar("octet_length(bpchar)", octets)
-	d.scalar("octet_length(bytea)", octets)
-	d.scalar("bit_length(text)", bits)
-	d.scalar("bit_length(bytea)", bits)
+	d.Scalar("length(bytea)", octets)
+	d.Scalar("textlen(text)", characters)
+	d.Scalar("octet_length(text)", octets)
+	d.Scalar("octet_length(bpchar)", octets)
+	d.Scalar("octet_length(bytea)", octets)
+	d.Scalar("bit_length(text)", bits)
+	d.Scalar("bit_length(bytea)", bits)
 
-	d.bind("lower(text)", changeCase((*types.Collation).Lower))
-	d.bind("upper(text)", changeCase((*types.Collation).Upper))
-	d.bind("initcap(text)", changeCase((*types.Collation).Capitalize))
-	d.bind("casefold(text)", changeCase((*types.Collation).Fold))
-	d.scalar("unicode_version()", func(*types.Context, []types.Datum) (types.Datum, error) {
+	d.Bind("lower(text)", changeCase((*types.Collation).Lower))
+	d.Bind("upper(text)", changeCase((*types.Collation).Upper))
+	d.Bind("initcap(text)", changeCase((*types.Collation).Capitalize))
+	d.Bind("casefold(text)", changeCase((*types.Collation).Fold))
+	d.Scalar("unicode_version()", func(*types.Context, []types.Datum) (types.Datum, error) {
 		return types.String(strings.TrimSuffix(unicode.Version, ".0")), nil
 	})
-	d.scalar("unicode_assigned(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("unicode_assigned(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Bool(!strings.ContainsFunc(a[0].S, func(r rune) bool { return unicode.Is(unicode.Cn, r) })), nil
 	})
-	d.scalar("reverse(text)", text1(reverse))
+	d.Scalar("reverse(text)", text1(reverse))
 
-	d.scalar("substring(text,int4)", substringFrom)
-	d.scalar("substr(text,int4)", substringFrom)
-	d.scalar("substring(text,int4,int4)", substringFor)
-	d.scalar("substr(text,int4,int4)", substringFor)
-	d.scalar("overlay(text,text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("substring(text,int4)", substringFrom)
+	d.Scalar("substr(text,int4)", substringFrom)
+	d.Scalar("substring(text,int4,int4)", substringFor)
+	d.Scalar("substr(text,int4,int4)", substringFor)
+	d.Scalar("overlay(text,text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, int64(utf8.RuneCountInString(a[1].S)), substring)
 	})
-	d.scalar("overlay(text,text,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("overlay(text,text,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return overlay(a, a[3].I, substring)
 	})
 	position := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -63,36 +63,36 @@ func defineStrings(d definitions) {
 		}
 		return types.Int(int64(utf8.RuneCountInString(a[0].S[:i])) + 1), nil
 	}
-	d.scalar("position(text,text)", position)
-	d.scalar("strpos(text,text)", position)
+	d.Scalar("position(text,text)", position)
+	d.Scalar("strpos(text,text)", position)
 
-	d.scalar("btrim(text)", text1(func(s string) string { return strings.Trim(s, " ") }))
-	d.scalar("ltrim(text)", text1(func(s string) string { return strings.TrimLeft(s, " ") }))
-	d.scalar("rtrim(text)", text1(func(s string) string { return strings.TrimRight(s, " ") }))
-	d.scalar("btrim(text,text)", trimming(strings.Trim, strings.TrimFunc))
-	d.scalar("ltrim(text,text)", trimming(strings.TrimLeft, strings.TrimLeftFunc))
-	d.scalar("rtrim(text,text)", trimming(strings.TrimRight, strings.TrimRightFunc))
+	d.Scalar("btrim(text)", text1(func(s string) string { return strings.Trim(s, " ") }))
+	d.Scalar("ltrim(text)", text1(func(s string) string { return strings.TrimLeft(s, " ") }))
+	d.Scalar("rtrim(text)", text1(func(s string) string { return strings.TrimRight(s, " ") }))
+	d.Scalar("btrim(text,text)", trimming(strings.Trim, strings.TrimFunc))
+	d.Scalar("ltrim(text,text)", trimming(strings.TrimLeft, strings.TrimLeftFunc))
+	d.Scalar("rtrim(text,text)", trimming(strings.TrimRight, strings.TrimRightFunc))
 
-	d.scalar("lpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("lpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return pad(ctx, a[0].S, a[1].I, " ", true)
 	})
-	d.scalar("rpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("rpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return pad(ctx, a[0].S, a[1].I, " ", false)
 	})
-	d.scalar("lpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("lpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return pad(ctx, a[0].S, a[1].I, a[2].S, true)
 	})
-	d.scalar("rpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("rpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return pad(ctx, a[0].S, a[1].I, a[2].S, false)
 	})
-	d.scalar("repeat(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("repeat(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		count := max(a[1].I, 0)
 		if err := reserveText(ctx, count*int64(len(a[0].S))); err != nil {
 			return types.DNull, err
 		}
 		return types.String(strings.Repeat(a[0].S, int(count))), nil
 	})
-	d.scalar("replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" {
 			return a[0], nil
 		}
@@ -102,15 +102,15 @@ func defineStrings(d definitions) {
 		}
 		return types.String(strings.ReplaceAll(a[0].S, a[1].S, a[2].S)), nil
 	})
-	d.scalar("split_part(text,text,int4)", splitPart)
-	d.scalar("left(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("split_part(text,text,int4)", splitPart)
+	d.Scalar("left(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n := a[1].I
 		if n < 0 {
 			n = max(0, n+int64(utf8.RuneCountInString(a[0].S)))
 		}
 		return types.String(substring(a[0].S, 0, n)), nil
 	})
-	d.scalar("right(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("right(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		length, n := int64(utf8.RuneCountInString(a[0].S)), a[1].I
 		start := length - n
 		if n < 0 {
@@ -119,18 +119,18 @@ func defineStrings(d definitions) {
 		start = max(0, min(start, length))
 		return types.String(substring(a[0].S, start, length)), nil
 	})
-	d.scalar("ascii(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("ascii(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].S == "" {
 			return types.Int(0), nil
 		}
 		r, _ := utf8.DecodeRuneInString(a[0].S)
 		return types.Int(int64(r)), nil
 	})
-	d.scalar("chr(int4)", character)
-	d.scalar("translate(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("chr(int4)", character)
+	d.Scalar("translate(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(translate(a[0].S, a[1].S, a[2].S)), nil
 	})
-	d.scalar("unistr(text)",
+	d.Scalar("unistr(text)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return unescapeUnicode(a[0].S) })
 	defineNormalization(d)
 	defineQuoting(d)

@@ -20,34 +20,34 @@ func QuoteLiteral(s string) string {
 	return quoted
 }
 
-func defineQuoting(d definitions) {
-	d.scalar("quote_ident(text)", text1(types.QuoteIdentifier))
-	d.scalar("quote_literal(text)", text1(quoteLiteralTight))
-	d.bind("quote_literal(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
+func defineQuoting(d Definitions) {
+	d.Scalar("quote_ident(text)", text1(types.QuoteIdentifier))
+	d.Scalar("quote_literal(text)", text1(QuoteLiteralTight))
+	d.Bind("quote_literal(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.String(quoteLiteralTight(args[0].Text(ctx, a[0]))), nil
+			return types.String(QuoteLiteralTight(args[0].Text(ctx, a[0]))), nil
 		}
 	})
-	d.scalar("quote_nullable(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("quote_nullable(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Null {
 			return types.String("NULL"), nil
 		}
-		return types.String(quoteLiteralTight(a[0].S)), nil
+		return types.String(QuoteLiteralTight(a[0].S)), nil
 	})
-	d.bind("quote_nullable(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("quote_nullable(anyelement)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.String("NULL"), nil
 			}
-			return types.String(quoteLiteralTight(args[0].Text(ctx, a[0]))), nil
+			return types.String(QuoteLiteralTight(args[0].Text(ctx, a[0]))), nil
 		}
 	})
-	d.bind("concat(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("concat(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return joinTexts(ctx, "", args, a)
 		}
 	})
-	d.bind("concat_ws(text,any)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.Bind("concat_ws(text,any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, nil
@@ -55,13 +55,13 @@ func defineQuoting(d definitions) {
 			return joinTexts(ctx, a[0].S, args[1:], a[1:])
 		}
 	})
-	d.scalar("format(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("format(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Null {
 			return types.DNull, nil
 		}
 		return formatText(ctx, a[0].S, nil, nil)
 	})
-	d.add("format(text,any)",
+	d.Add("format(text,any)",
 		types.Overload{NullArrayIsEmpty: true, Bind: func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				if a[0].Null {
@@ -70,12 +70,12 @@ func defineQuoting(d definitions) {
 				return formatText(ctx, a[0].S, args[1:], a[1:])
 			}
 		}})
-	d.scalar("parse_ident(text,bool)", parseIdentifiers)
+	d.Scalar("parse_ident(text,bool)", parseIdentifiers)
 }
 
-// quoteLiteralTight implements quote_literal. Unlike QuoteLiteral, which serves deparsed expressions, it puts no space
+// QuoteLiteralTight implements quote_literal. Unlike QuoteLiteral, which serves deparsed expressions, it puts no space
 // before an escape string.
-func quoteLiteralTight(s string) string { return strings.TrimPrefix(QuoteLiteral(s), " ") }
+func QuoteLiteralTight(s string) string { return strings.TrimPrefix(QuoteLiteral(s), " ") }
 
 // joinTexts joins the values that are not NULL.
 func joinTexts(ctx *types.Context, separator string, ts []*types.T, values []types.Datum) (types.Datum, error) {
@@ -232,7 +232,7 @@ func (f *formatter) specifier() error {
 	case kind == 'I':
 		text = types.QuoteIdentifier(f.types[i].Text(f.ctx, value))
 	case kind == 'L':
-		text = quoteLiteralTight(f.types[i].Text(f.ctx, value))
+		text = QuoteLiteralTight(f.types[i].Text(f.ctx, value))
 	default:
 		text = f.types[i].Text(f.ctx, value)
 	}
@@ -378,7 +378,7 @@ func normalize(ctx *types.Context, f norm.Form, s string) (string, error) {
 	return normal.String(), ctx.Interrupted()
 }
 
-func defineNormalization(d definitions) {
+func defineNormalization(d Definitions) {
 	form := func(name string) (norm.Form, error) {
 		switch strings.ToUpper(name) {
 		case "NFC":
@@ -392,7 +392,7 @@ func defineNormalization(d definitions) {
 		}
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid normalization form: %s", name)
 	}
-	d.scalar("normalize(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("normalize(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		f, err := form(a[1].S)
 		if err != nil {
 			return types.DNull, err
@@ -407,7 +407,7 @@ func defineNormalization(d definitions) {
 		}
 		return types.String(normal), nil
 	})
-	d.scalar("is_normalized(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("is_normalized(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		f, err := form(a[1].S)
 		if err != nil {
 			return types.DNull, err

@@ -15,15 +15,15 @@ type configured func(ctx *types.Context, c *textsearch.Configuration, a []types.
 
 // configured defines two overloads: one whose first argument is a configuration, and one that uses the session's
 // default.
-func (d definitions) configured(name, args string, eval configured) {
-	d.scalar(name+"(regconfig,"+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+func (d Definitions) configured(name, args string, eval configured) {
+	d.Scalar(name+"(regconfig,"+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		c, err := ctx.TextSearchConfigurationOf(a[0])
 		if err != nil {
 			return types.DNull, err
 		}
 		return eval(ctx, c, a[1:])
 	})
-	d.scalar(name+"("+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar(name+"("+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		c, err := ctx.TextSearchConfiguration()
 		if err != nil {
 			return types.DNull, err
@@ -32,7 +32,7 @@ func (d definitions) configured(name, args string, eval configured) {
 	})
 }
 
-func defineTextSearch(d definitions) {
+func defineTextSearch(d Definitions) {
 	d.configured("to_tsvector", "text",
 		func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
 			var document textsearch.Document
@@ -64,7 +64,7 @@ func defineTextSearch(d definitions) {
 				return jsonVector(ctx, c, a[0].S, kinds)
 			})
 	}
-	d.scalar("get_current_ts_config()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+	d.Scalar("get_current_ts_config()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		c, err := ctx.TextSearchConfiguration()
 		if err != nil {
 			return types.DNull, err
@@ -172,9 +172,9 @@ func weightOf(letter string) int {
 	return strings.IndexByte("dcba", letter[0]|0x20)
 }
 
-func defineTSVectors(d definitions) {
+func defineTSVectors(d Definitions) {
 	vector := func(signature string, eval func(v textsearch.Vector, a []types.Datum) (textsearch.Vector, error)) {
-		d.scalar(signature, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := eval(a[0].TSVector(), a[1:])
 			if err != nil {
 				return types.DNull, err
@@ -182,10 +182,10 @@ func defineTSVectors(d definitions) {
 			return types.TSVectorOf(v), nil
 		})
 	}
-	d.scalar("length(tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("length(tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(textsearch.VectorLength(a[0].S))), nil
 	})
-	d.scalar("tsvector_cmp(tsvector,tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("tsvector_cmp(tsvector,tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.TSVector, a[0], a[1]))), nil
 	})
 	vector("strip(tsvector)",
@@ -235,7 +235,7 @@ func defineTSVectors(d definitions) {
 		}
 		return v.Filter(weights), err
 	})
-	d.scalar("array_to_tsvector(_text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("array_to_tsvector(_text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		words, err := lexemesOf(a[0], "lexeme array")
 		var lexemes []textsearch.Lexeme
 		for _, word := range words {
@@ -254,18 +254,18 @@ func defineTSVectors(d definitions) {
 		}
 		return types.TSVectorOf(v), nil
 	})
-	d.scalar("tsvector_to_array(tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("tsvector_to_array(tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		var words []string
 		for _, l := range a[0].TSVector() {
 			words = append(words, l.Word)
 		}
 		return textArray(words), nil
 	})
-	d.rows("unnest(tsvector)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.Rows("unnest(tsvector)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		if err := ctx.Reserve(types.DatumBytes * a[0].Size()); err != nil { // Two bytes become two datums.
 			return nil, err
 		}
-		rows := &sliceRows{}
+		rows := &SliceRows{}
 		for _, l := range a[0].TSVector() {
 			positions, weights := types.DNull, types.DNull
 			if len(l.Positions) > 0 {
@@ -277,15 +277,15 @@ func defineTSVectors(d definitions) {
 				}
 				positions, weights = arrayOf(types.Int2, at), textArray(letters)
 			}
-			rows.rows = append(rows.rows, []types.Datum{types.String(l.Word), positions, weights})
+			rows.Rows = append(rows.Rows, []types.Datum{types.String(l.Word), positions, weights})
 		}
 		return rows, nil
 	})
 }
 
-func defineTSQueries(d definitions) {
+func defineTSQueries(d Definitions) {
 	query := func(signature string, eval func(q textsearch.Query, a []types.Datum) (textsearch.Query, error)) {
-		d.scalar(signature, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			q, err := eval(a[0].TSQuery(), a[1:])
 			if err != nil {
 				return types.DNull, err
@@ -296,17 +296,17 @@ func defineTSQueries(d definitions) {
 	query("tsquery_phrase(tsquery,tsquery,int4)", func(q textsearch.Query, a []types.Datum) (textsearch.Query, error) {
 		return textsearch.Combine(textsearch.Phrase, q, a[0].TSQuery(), int(a[1].I))
 	})
-	d.scalar("ts_rewrite(tsquery,tsquery,tsquery)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("ts_rewrite(tsquery,tsquery,tsquery)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		q, err := textsearch.Rewrite(ctx, a[0].TSQuery(), a[1].TSQuery(), a[2].TSQuery())
 		return types.TSQueryOf(q), err
 	})
-	d.scalar("numnode(tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("numnode(tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(a[0].TSQuery().Nodes())), nil
 	})
-	d.scalar("tsquery_cmp(tsquery,tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("tsquery_cmp(tsquery,tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.TSQuery, a[0], a[1]))), nil
 	})
-	d.scalar("querytree(tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("querytree(tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		q := a[0].TSQuery()
 		if q == nil {
 			return types.String(""), nil
@@ -328,7 +328,7 @@ func rankWeights(array types.Datum) (textsearch.Weights, error) {
 	case len(a.Elems) < len(weights):
 		return weights, pgerror.New(pgerror.ArraySubscriptError, "array of weight is too short")
 	}
-	if _, err := elementsWithoutNulls(array); err != nil {
+	if _, err := ElementsWithoutNulls(array); err != nil {
 		return weights, pgerror.New(pgerror.NullValueNotAllowed, "array of weight must not contain nulls")
 	}
 	for i := range weights {
@@ -341,7 +341,7 @@ func rankWeights(array types.Datum) (textsearch.Weights, error) {
 	return weights, nil
 }
 
-func defineRanks(d definitions) {
+func defineRanks(d Definitions) {
 	type rankFunc func(textsearch.Vector, limit.Limiter, textsearch.Weights, textsearch.Query, int) (float32, error)
 	for name, rank := range map[string]rankFunc{
 		"ts_rank": textsearch.Vector.Rank, "ts_rank_cd": textsearch.Vector.RankCovers,
@@ -353,12 +353,12 @@ func defineRanks(d definitions) {
 				}
 				return int(a[len(a)-1].I)
 			}
-			d.scalar(name+"(tsvector,tsquery"+normalized+")",
+			d.Scalar(name+"(tsvector,tsquery"+normalized+")",
 				func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 					r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), normalization(a))
 					return types.Float(float64(r)), err
 				})
-			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")",
+			d.Scalar(name+"(_float4,tsvector,tsquery"+normalized+")",
 				func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 					weights, err := rankWeights(a[0])
 					if err != nil {
@@ -371,7 +371,7 @@ func defineRanks(d definitions) {
 	}
 }
 
-func defineHeadlines(d definitions) {
+func defineHeadlines(d Definitions) {
 	for _, options := range []string{"", ",text"} {
 		optionsOf := func(a []types.Datum) string { return append(a[:len(a):len(a)], types.String(""))[2].S }
 		d.configured("ts_headline", "text,tsquery"+options, func(ctx *types.Context, c *textsearch.Configuration,
@@ -423,7 +423,7 @@ func replaceStrings(v *types.JSONValue, f func(string) (string, error)) (err err
 // defaultParser is the OID of the only text search parser.
 const defaultParser = 3722
 
-func defineTokens(d definitions) {
+func defineTokens(d Definitions) {
 	checkParser := func(a types.Datum) error {
 		switch {
 		case a.S != "" && strings.TrimPrefix(a.S, "pg_catalog.") != "default":
@@ -434,35 +434,35 @@ func defineTokens(d definitions) {
 		return nil
 	}
 	for _, t := range []string{"oid", "text"} {
-		d.rows("ts_parse("+t+",text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		d.Rows("ts_parse("+t+",text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 			z := textsearch.NewTokenizer(a[1].S)
-			return funcRows(func() ([]types.Datum, bool, error) {
+			return FuncRows(func() ([]types.Datum, bool, error) {
 				token, ok := z.Next()
 				return []types.Datum{types.Int(int64(token.Type)), types.String(token.Text)}, ok, nil
 			}), checkParser(a[0])
 		})
-		d.rows("ts_token_type("+t+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			rows := &sliceRows{}
+		d.Rows("ts_token_type("+t+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+			rows := &SliceRows{}
 			for i, t := range textsearch.TokenTypes {
-				rows.rows = append(rows.rows, []types.Datum{
+				rows.Rows = append(rows.Rows, []types.Datum{
 					types.Int(int64(i + 1)), types.String(t.Alias), types.String(t.Description),
 				})
 			}
 			return rows, checkParser(a[0])
 		})
 	}
-	d.scalar("ts_lexize(regdictionary,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("ts_lexize(regdictionary,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		dictionary, err := ctx.TextSearchDictionary(a[0])
 		if err != nil {
 			return types.DNull, err
 		}
 		return lexemeArray(dictionary, a[1].S), nil
 	})
-	d.rows("ts_debug(regconfig,text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.Rows("ts_debug(regconfig,text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		c, err := ctx.TextSearchConfigurationOf(a[0])
 		return debugRows(c, a[1].S), err
 	})
-	d.rows("ts_debug(text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.Rows("ts_debug(text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		c, err := ctx.TextSearchConfiguration()
 		return debugRows(c, a[0].S), err
 	})
@@ -484,7 +484,7 @@ func lexemeArray(dictionary *textsearch.Dictionary, word string) types.Datum {
 // debugRows implements ts_debug, which lists each token with its dictionary and lexemes.
 func debugRows(c *textsearch.Configuration, text string) types.RowSource {
 	z := textsearch.NewTokenizer(text)
-	return funcRows(func() ([]types.Datum, bool, error) {
+	return FuncRows(func() ([]types.Datum, bool, error) {
 		token, ok := z.Next()
 		if !ok {
 			return nil, false, nil

@@ -11,13 +11,13 @@ import (
 )
 
 // defineTextSearchQueries defines the text search functions that take the text of a query.
-func defineTextSearchQueries(d definitions) {
-	d.querying("ts_stat(text)", lexemeStatistics)
-	d.querying("ts_stat(text,text)", lexemeStatistics)
-	d.queryingScalar("ts_rewrite(tsquery,text)", rewriteByQuery)
+func defineTextSearchQueries(d Definitions) {
+	d.Querying("ts_stat(text)", lexemeStatistics)
+	d.Querying("ts_stat(text,text)", lexemeStatistics)
+	d.QueryingScalar("ts_rewrite(tsquery,text)", rewriteByQuery)
 }
 
-// eachRowOfType is eachRow for a query that must have n columns of the type t. Otherwise the error is 22023.
+// eachRowOfType is EachRow for a query that must have n columns of the type t. Otherwise the error is 22023.
 func eachRowOfType(
 	ctx *types.Context, query string, n int, t *types.T, message string, visit func(row []types.Datum) error,
 ) error {
@@ -27,7 +27,7 @@ func eachRowOfType(
 		}
 		return nil
 	}
-	columns, err := eachRow(ctx, query, func(columns []types.Field, row []types.Datum) error {
+	columns, err := EachRow(ctx, query, func(columns []types.Field, row []types.Datum) error {
 		if err := check(columns); err != nil || slices.ContainsFunc(row, func(d types.Datum) bool { return d.Null }) {
 			return err
 		}
@@ -72,7 +72,7 @@ func rewriteByQuery(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 func lexemeStatistics(ctx *types.Context, _ *types.T, a []types.Datum) (types.RowSource, error) {
 	const bytesPerLexeme = 256
 	weights, bytes := 0, int64(0)
-	for _, letter := range optional(a, 1, "") {
+	for _, letter := range Optional(a, 1, "") {
 		if weight := weightOf(string(letter)); weight >= 0 {
 			weights |= 1 << weight
 		}
@@ -95,22 +95,5 @@ func lexemeStatistics(ctx *types.Context, _ *types.T, a []types.Datum) (types.Ro
 			return ctx.Reserve(bytes)
 		})
 	descending := func(a, b []types.Datum) int { return strings.Compare(b[0].S, a[0].S) }
-	return &sliceRows{rows: slices.SortedFunc(maps.Values(rows), descending)}, err
-}
-
-func defineUnaccent(d definitions) {
-	d.scalar("unaccent(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		text, _ := textsearch.Unaccent(a[0].S)
-		return types.String(text), nil
-	})
-	d.scalar("unaccent(regdictionary,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		dictionary, err := ctx.TextSearchDictionary(a[0])
-		if err != nil {
-			return types.DNull, err
-		}
-		if lexeme, outcome := dictionary.Lexize(a[1].S); outcome == textsearch.Known || outcome == textsearch.Filtered {
-			return types.String(lexeme), nil
-		}
-		return a[1], nil
-	})
+	return &SliceRows{Rows: slices.SortedFunc(maps.Values(rows), descending)}, err
 }

@@ -10,35 +10,35 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func defineTime(d definitions) {
+func defineTime(d Definitions) {
 	transactionTime := func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Int(ctx.TransactionTime), nil
 	}
-	d.scalar("now()", transactionTime)
-	d.scalar("transaction_timestamp()", transactionTime)
-	d.scalar("statement_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+	d.Scalar("now()", transactionTime)
+	d.Scalar("transaction_timestamp()", transactionTime)
+	d.Scalar("statement_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Int(ctx.StatementTime), nil
 	})
 	// This function comes from CockroachDB, and is meant for AS OF SYSTEM TIME.
-	d.session("follower_read_timestamp()",
+	d.Session("follower_read_timestamp()",
 		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.FollowerReadTimestamp(ctx.StatementTime)), nil
 		})
-	d.scalar("clock_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+	d.Scalar("clock_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Int(ctx.ClockTime()), nil
 	})
-	d.scalar("timeofday()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+	d.Scalar("timeofday()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		t := types.TimeOf(ctx.ClockTime()).In(locationOf(ctx))
 		return types.String(t.Format("Mon Jan 02 15:04:05.000000 2006 MST")), nil
 	})
 	for signature, operator := range map[string]string{
 		"timestamp(date,time)": "datetime_pl", "timestamptz(date,timetz)": "datetimetz_pl",
 	} {
-		d.scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Functions(operator)[0].Eval(ctx, a)
 		})
 	}
-	d.scalar("timestamptz(date,time)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("timestamptz(date,time)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		local, err := types.Functions("datetime_pl")[0].Eval(ctx, a)
 		if err != nil || isInfiniteTimestamp(local.I) {
 			return local, err
@@ -46,8 +46,8 @@ func defineTime(d definitions) {
 		instant, err := checkTimestamp(fromLocal(locationOf(ctx), local.I))
 		return types.Int(instant), err
 	})
-	d.scalar("to_timestamp(float8)", secondsToTimestamp)
-	d.scalar("isfinite(interval)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_timestamp(float8)", secondsToTimestamp)
+	d.Scalar("isfinite(interval)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Bool(a[0].Interval().Infinity() == 0), nil
 	})
 	defineAges(d)
@@ -77,7 +77,7 @@ func secondsToTimestamp(_ *types.Context, a []types.Datum) (types.Datum, error) 
 	return types.Int(v), err
 }
 
-func defineAges(d definitions) {
+func defineAges(d Definitions) {
 	age := func(a, b int64) (types.Datum, error) {
 		if isInfiniteTimestamp(a) || isInfiniteTimestamp(b) {
 			v, err := types.SubtractTimestamps(a, b)
@@ -91,15 +91,15 @@ func defineAges(d definitions) {
 		days, _ := floorDivide(local, microsPerDay)
 		return days * microsPerDay
 	}
-	d.scalar("age(timestamp,timestamp)",
+	d.Scalar("age(timestamp,timestamp)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return age(a[0].I, a[1].I) })
-	d.scalar("age(timestamp)",
+	d.Scalar("age(timestamp)",
 		func(ctx *types.Context, a []types.Datum) (types.Datum, error) { return age(today(ctx), a[0].I) })
-	d.scalar("age(timestamptz,timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("age(timestamptz,timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		location := locationOf(ctx)
 		return age(toLocal(location, a[0].I), toLocal(location, a[1].I))
 	})
-	d.scalar("age(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("age(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return age(today(ctx), toLocal(locationOf(ctx), a[0].I))
 	})
 }
@@ -135,21 +135,21 @@ func calendarAge(a, b int64) types.IntervalValue {
 	}
 }
 
-func defineTruncation(d definitions) {
-	d.scalar("date_trunc(text,timestamp)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineTruncation(d Definitions) {
+	d.Scalar("date_trunc(text,timestamp)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return truncateTimestamp(a[0].S, a[1].I, types.Timestamp, nil)
 	})
-	d.scalar("date_trunc(text,timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("date_trunc(text,timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return truncateTimestamp(a[0].S, a[1].I, types.TimestampTZ, locationOf(ctx))
 	})
-	d.scalar("date_trunc(text,timestamptz,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("date_trunc(text,timestamptz,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		location, err := types.LookupZone(types.ZoneOfAbbreviation(a[2].S))
 		if err != nil {
 			return types.DNull, err
 		}
 		return truncateTimestamp(a[0].S, a[1].I, types.TimestampTZ, location)
 	})
-	d.scalar("date_trunc(text,interval)", truncateInterval)
+	d.Scalar("date_trunc(text,interval)", truncateInterval)
 	bin := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		stride := a[0].Interval()
 		switch {
@@ -181,8 +181,8 @@ func defineTruncation(d definitions) {
 		binned, err := checkTimestamp(a[1].I - rest)
 		return types.Int(binned), err
 	}
-	d.scalar("date_bin(interval,timestamp,timestamp)", bin)
-	d.scalar("date_bin(interval,timestamptz,timestamptz)", bin)
+	d.Scalar("date_bin(interval,timestamp,timestamp)", bin)
+	d.Scalar("date_bin(interval,timestamptz,timestamptz)", bin)
 }
 
 // truncateTimestamp truncates in the local time of location. location is nil for a timestamp without time zone.
@@ -302,7 +302,7 @@ func truncateInterval(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.IntervalOf(v), nil
 }
 
-func defineTimeConstructors(d definitions) {
+func defineTimeConstructors(d Definitions) {
 	date := func(year, month, day int64) (int64, error) {
 		y := year
 		if y < 0 {
@@ -344,20 +344,20 @@ func defineTimeConstructors(d definitions) {
 		}
 		return checkTimestamp(days*microsPerDay + micros)
 	}
-	d.scalar("make_date(int4,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("make_date(int4,int4,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		days, err := date(a[0].I, a[1].I, a[2].I)
 		return types.Int(days), err
 	})
-	d.scalar("make_time(int4,int4,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("make_time(int4,int4,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		micros, err := timeOfDay(a[0].I, a[1].I, a[2].Float())
 		return types.Int(micros), err
 	})
-	d.scalar("make_timestamp(int4,int4,int4,int4,int4,float8)",
+	d.Scalar("make_timestamp(int4,int4,int4,int4,int4,float8)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := timestamp(a)
 			return types.Int(v), err
 		})
-	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8)",
+	d.Scalar("make_timestamptz(int4,int4,int4,int4,int4,float8)",
 		func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := timestamp(a)
 			if err != nil {
@@ -365,7 +365,7 @@ func defineTimeConstructors(d definitions) {
 			}
 			return timestampDatum(fromLocal(locationOf(ctx), v))
 		})
-	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8,text)",
+	d.Scalar("make_timestamptz(int4,int4,int4,int4,int4,float8,text)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := timestamp(a)
 			if err != nil {
@@ -377,7 +377,7 @@ func defineTimeConstructors(d definitions) {
 			}
 			return timestampDatum(fromLocal(location, v))
 		})
-	d.scalar("make_interval(int4,int4,int4,int4,int4,int4,float8)",
+	d.Scalar("make_interval(int4,int4,int4,int4,int4,int4,float8)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			seconds := a[6].Float()
 			months, days := a[0].I*monthsPerYear+a[1].I, a[2].I*7+a[3].I
@@ -412,7 +412,7 @@ func sumOfMicros(units, size, micros int64) (int64, error) {
 	return sum, nil
 }
 
-func defineJustification(d definitions) {
+func defineJustification(d Definitions) {
 	// justify returns one of the justify_* functions. If toDays is true, each 24 hours of the time become a day. If
 	// toMonths is true, each 30 days become a month. The remainders get the sign of the larger unit.
 	justify := func(toDays, toMonths bool) types.EvalFunc {
@@ -445,18 +445,18 @@ func defineJustification(d definitions) {
 			return types.IntervalOf(v), err
 		}
 	}
-	d.scalar("justify_hours(interval)", justify(true, false))
-	d.scalar("justify_days(interval)", justify(false, true))
-	d.scalar("justify_interval(interval)", justify(true, true))
+	d.Scalar("justify_hours(interval)", justify(true, false))
+	d.Scalar("justify_days(interval)", justify(false, true))
+	d.Scalar("justify_interval(interval)", justify(true, true))
 	for _, t := range []*types.T{types.Date, types.Timestamp, types.TimestampTZ} {
-		d.scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(a[0].I != types.InfiniteTime && a[0].I != types.NegativeInfiniteTime), nil
 		})
 	}
 }
 
 // defineOverlaps defines OVERLAPS, in which each period is a start and either an end or a length.
-func defineOverlaps(d definitions) {
+func defineOverlaps(d Definitions) {
 	for _, t := range []*types.T{types.Timestamp, types.TimestampTZ, types.Time, types.TimeTZ} {
 		end := func(ctx *types.Context, start, length types.Datum) (types.Datum, error) {
 			if start.Null || length.Null {
@@ -481,7 +481,7 @@ func defineOverlaps(d definitions) {
 				if t == types.TimeTZ && (second == "interval" || fourth == "interval") {
 					continue
 				}
-				d.scalar("overlaps("+t.Name+","+second+","+t.Name+","+fourth+")",
+				d.Scalar("overlaps("+t.Name+","+second+","+t.Name+","+fourth+")",
 					func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 						end1, end2 := a[1], a[3]
 						var err error
@@ -544,7 +544,7 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 // maxZoneOffset limits an interval that is used as a time zone, in microseconds.
 const maxZoneOffset = 7 * microsPerDay
 
-func defineTimeZones(d definitions) {
+func defineTimeZones(d Definitions) {
 	byName := func(_ *types.Context, a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
 	byOffset := func(_ *types.Context, a []types.Datum) (*time.Location, error) {
 		v := a[0].Interval()
@@ -566,7 +566,7 @@ func defineTimeZones(d definitions) {
 	for first, zone := range map[string]func(*types.Context, []types.Datum) (*time.Location, error){
 		"text,": byName, "interval,": byOffset, "": local,
 	} {
-		d.scalar("timezone("+first+"timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("timezone("+first+"timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			value := a[len(a)-1]
 			if isInfiniteTimestamp(value.I) {
 				return value, nil
@@ -577,7 +577,7 @@ func defineTimeZones(d definitions) {
 			}
 			return timestampDatum(toLocal(location, value.I))
 		})
-		d.scalar("timezone("+first+"timestamp)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("timezone("+first+"timestamp)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			value := a[len(a)-1]
 			if isInfiniteTimestamp(value.I) {
 				return value, nil
@@ -588,7 +588,7 @@ func defineTimeZones(d definitions) {
 			}
 			return timestampDatum(fromLocal(location, value.I))
 		})
-		d.scalar("timezone("+first+"timetz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("timezone("+first+"timetz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			value := a[len(a)-1]
 			location, err := zone(ctx, a)
 			if err != nil {
@@ -614,7 +614,7 @@ func zoneArgument(ctx *types.Context, a []types.Datum, i int) (*time.Location, e
 	return locationOf(ctx), nil
 }
 
-func defineZonedArithmetic(d definitions) {
+func defineZonedArithmetic(d Definitions) {
 	for name, subtracts := range map[string]bool{"date_add": false, "date_subtract": true} {
 		shift := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			by := a[1].Interval()
@@ -628,8 +628,8 @@ func defineZonedArithmetic(d definitions) {
 			shifted, err := addInterval(a[0].I, by, location)
 			return types.Int(shifted), err
 		}
-		d.scalar(name+"(timestamptz,interval)", shift)
-		d.scalar(name+"(timestamptz,interval,text)", shift)
+		d.Scalar(name+"(timestamptz,interval)", shift)
+		d.Scalar(name+"(timestamptz,interval,text)", shift)
 	}
 }
 
@@ -652,11 +652,11 @@ func sleep(ctx *types.Context, duration time.Duration) error {
 	}
 }
 
-func defineSleep(d definitions) {
-	d.scalar("pg_sleep(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+func defineSleep(d Definitions) {
+	d.Scalar("pg_sleep(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Datum{}, sleep(ctx, time.Duration(min(a[0].Float(), 1e9)*float64(time.Second)))
 	})
-	d.scalar("pg_sleep_for(interval)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_sleep_for(interval)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		now := ctx.ClockTime()
 		end, err := addInterval(now, a[0].Interval(), locationOf(ctx))
 		if err != nil {
@@ -664,7 +664,7 @@ func defineSleep(d definitions) {
 		}
 		return types.Datum{}, sleep(ctx, time.Duration(min(max(end, now)-now, math.MaxInt64/1000))*time.Microsecond)
 	})
-	d.scalar("pg_sleep_until(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("pg_sleep_until(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		now := ctx.ClockTime()
 		if a[0].I < now {
 			return types.Datum{}, nil

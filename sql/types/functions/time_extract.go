@@ -47,7 +47,7 @@ func errUnitUnsupported(name string, t *types.T) error {
 		unitSpelling(name), t.SQLName)
 }
 
-func defineExtract(d definitions) {
+func defineExtract(d Definitions) {
 	for _, t := range []*types.T{
 		types.Date, types.Time, types.TimeTZ, types.Timestamp, types.TimestampTZ, types.Interval,
 	} {
@@ -76,7 +76,7 @@ func defineExtract(d definitions) {
 			}
 			return v, nil
 		}
-		d.scalar("extract(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("extract(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := part(ctx, a, t)
 			if err != nil {
 				return types.DNull, err
@@ -91,7 +91,7 @@ func defineExtract(d definitions) {
 		if t == types.Date {
 			subject = types.Timestamp
 		}
-		d.scalar("date_part(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("date_part(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if t == types.Date {
 				if _, err := types.DateToTimestamp(a[1].I); err != nil {
 					return types.DNull, err

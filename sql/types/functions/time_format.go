@@ -171,14 +171,14 @@ type brokenDownTime struct {
 	hasZone  bool
 }
 
-func defineTimeFormats(d definitions) {
-	d.scalar("to_char(timestamp,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+func defineTimeFormats(d Definitions) {
+	d.Scalar("to_char(timestamp,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
 		return formatDatetime(brokenDownTime{civil: civilOf(a[0].I)}, a[1].S)
 	})
-	d.scalar("to_char(timestamptz,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_char(timestamptz,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
@@ -188,7 +188,7 @@ func defineTimeFormats(d definitions) {
 		}
 		return formatDatetime(m, a[1].S)
 	})
-	d.scalar("to_char(interval,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_char(interval,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v := a[0].Interval()
 		if a[1].S == "" || v.Infinity() != 0 {
 			return types.DNull, nil
@@ -198,9 +198,9 @@ func defineTimeFormats(d definitions) {
 		m.setTime(v.Micros)
 		return formatDatetime(m, a[1].S)
 	})
-	d.scalar("to_date(text,text)",
+	d.Scalar("to_date(text,text)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return toDate(a[0].S, a[1].S) })
-	d.scalar("to_timestamp(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("to_timestamp(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return toTimestamp(ctx, a[0].S, a[1].S)
 	})
 	defineNumberFormats(d)

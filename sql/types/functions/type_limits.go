@@ -7,7 +7,7 @@ import (
 )
 
 // defineTypeLimits defines the helper functions of information_schema, which take the OID of a type and a modifier.
-func defineTypeLimits(d definitions) {
+func defineTypeLimits(d Definitions) {
 	for name, limit := range map[string]func(*types.T) types.Datum{
 		"char_max_length":         func(t *types.T) types.Datum { n, _ := CharacterLengths(t); return n },
 		"char_octet_length":       func(t *types.T) types.Datum { _, n := CharacterLengths(t); return n },
@@ -17,7 +17,7 @@ func defineTypeLimits(d definitions) {
 		"datetime_precision":      DatetimePrecision,
 		"interval_type":           IntervalFields,
 	} {
-		d.scalar("_pg_"+name+"(oid,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("_pg_"+name+"(oid,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			t, builtIn := types.ByOID(types.OID(a[0].I))
 			if !builtIn {
 				return types.DNull, nil

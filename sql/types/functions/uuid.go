@@ -1,7 +1,6 @@
 package functions
 
 import (
-	"crypto/rand"
 	"encoding/binary"
 
 	"github.com/google/uuid"
@@ -10,50 +9,28 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// defineUUIDs defines the UUID functions of PostgreSQL 18 and those of uuid-ossp.
-func defineUUIDs(d definitions) {
-	made := func(make func() (uuid.UUID, error)) types.EvalFunc {
-		return func(*types.Context, []types.Datum) (types.Datum, error) {
-			id, err := make()
-			return types.String(string(id[:])), err
-		}
-	}
-	d.scalar("gen_random_uuid()", made(uuid.NewRandom))
-	d.scalar("uuidv4()", made(uuid.NewRandom))
-	d.scalar("uuidv7()", made(uuid.NewV7))
-	d.scalar("uuidv7(interval)", shiftedUUID)
-	d.scalar("uuid_extract_version(uuid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+// defineUUIDs defines the UUID functions of PostgreSQL 18.
+func defineUUIDs(d Definitions) {
+	d.Scalar("gen_random_uuid()", UUIDFrom(uuid.NewRandom))
+	d.Scalar("uuidv4()", UUIDFrom(uuid.NewRandom))
+	d.Scalar("uuidv7()", UUIDFrom(uuid.NewV7))
+	d.Scalar("uuidv7(interval)", shiftedUUID)
+	d.Scalar("uuid_extract_version(uuid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if id := uuid.UUID([]byte(a[0].S)); id.Variant() == uuid.RFC4122 {
 			return types.Int(int64(id.Version())), nil
 		}
 		return types.DNull, nil
 	})
-	d.scalar("uuid_extract_timestamp(uuid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("uuid_extract_timestamp(uuid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return uuidTimestamp(uuid.UUID([]byte(a[0].S))), nil
 	})
-	d.scalar("uuid_generate_v4()", made(uuid.NewRandom))
-	d.scalar("uuid_generate_v1()", made(uuid.NewUUID))
-	d.scalar("uuid_generate_v1mc()", made(func() (uuid.UUID, error) {
-		id, err := uuid.NewUUID()
-		if err == nil {
-			_, err = rand.Read(id[10:])
-		}
-		id[10] |= 1 // Set the multicast bit, so that this is not the address of a real machine.
-		return id, err
-	}))
-	for name, id := range map[string]uuid.UUID{
-		"uuid_nil": uuid.Nil, "uuid_ns_dns": uuid.NameSpaceDNS, "uuid_ns_url": uuid.NameSpaceURL,
-		"uuid_ns_oid": uuid.NameSpaceOID, "uuid_ns_x500": uuid.NameSpaceX500,
-	} {
-		d.scalar(name+"()", made(func() (uuid.UUID, error) { return id, nil }))
-	}
-	for name, hash := range map[string]func(uuid.UUID, []byte) uuid.UUID{
-		"uuid_generate_v3": uuid.NewMD5, "uuid_generate_v5": uuid.NewSHA1,
-	} {
-		d.scalar(name+"(uuid,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			id := hash(uuid.UUID([]byte(a[0].S)), []byte(a[1].S))
-			return types.String(string(id[:])), nil
-		})
+}
+
+// UUIDFrom returns a function without arguments whose results come from generate.
+func UUIDFrom(generate func() (uuid.UUID, error)) types.EvalFunc {
+	return func(*types.Context, []types.Datum) (types.Datum, error) {
+		id, err := generate()
+		return types.String(string(id[:])), err
 	}
 }
 

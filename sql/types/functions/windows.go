@@ -6,38 +6,38 @@ import (
 )
 
 // defineWindows defines the functions that require an OVER clause.
-func defineWindows(d definitions) {
+func defineWindows(d Definitions) {
 	plain := func(f types.WindowFunc) func([]*types.T, *types.T) types.WindowFunc {
 		return func([]*types.T, *types.T) types.WindowFunc { return f }
 	}
-	d.window("row_number()", plain(func(_ *types.Context, _ types.WindowPartition, row int) (types.Datum, error) {
+	d.Window("row_number()", plain(func(_ *types.Context, _ types.WindowPartition, row int) (types.Datum, error) {
 		return types.Int(int64(row) + 1), nil
 	}))
-	d.window("rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+	d.Window("rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 		start, _ := p.Peers(row)
 		return types.Int(int64(start) + 1), nil
 	}))
-	d.window("dense_rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+	d.Window("dense_rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 		return types.Int(int64(p.PeerGroup(row)) + 1), nil
 	}))
-	d.window("percent_rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+	d.Window("percent_rank()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 		if p.Rows() <= 1 {
 			return types.Float(0), nil
 		}
 		start, _ := p.Peers(row)
 		return types.Float(float64(start) / float64(p.Rows()-1)), nil
 	}))
-	d.window("cume_dist()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+	d.Window("cume_dist()", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 		_, end := p.Peers(row)
 		return types.Float(float64(end) / float64(p.Rows())), nil
 	}))
-	d.window("ntile(int4)", plain(ntile))
+	d.Window("ntile(int4)", plain(ntile))
 	for name, direction := range map[string]int64{"lag": -1, "lead": 1} {
 		shift := plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 			return shifted(p, row, direction, 1, types.DNull), nil
 		})
-		d.window(name+"(anyelement)", shift)
-		d.window(name+"(anyelement,int4)",
+		d.Window(name+"(anyelement)", shift)
+		d.Window(name+"(anyelement,int4)",
 			plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 				offset := p.Argument(1, row)
 				if offset.Null {
@@ -45,7 +45,7 @@ func defineWindows(d definitions) {
 				}
 				return shifted(p, row, direction, offset.I, types.DNull), nil
 			}))
-		d.window(name+"(anycompatible,int4,anycompatible)",
+		d.Window(name+"(anycompatible,int4,anycompatible)",
 			plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 				offset := p.Argument(1, row)
 				if offset.Null {
@@ -54,15 +54,15 @@ func defineWindows(d definitions) {
 				return shifted(p, row, direction, offset.I, p.Argument(2, row)), nil
 			}))
 	}
-	d.window("first_value(anyelement)",
+	d.Window("first_value(anyelement)",
 		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 			return frameValue(p, row, 0), nil
 		}))
-	d.window("last_value(anyelement)",
+	d.Window("last_value(anyelement)",
 		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 			return frameValue(p, row, p.FrameRows(row)-1), nil
 		}))
-	d.window("nth_value(anyelement,int4)",
+	d.Window("nth_value(anyelement,int4)",
 		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 			n := p.Argument(1, row)
 			switch {

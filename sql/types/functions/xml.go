@@ -12,18 +12,18 @@ import (
 	"github.com/cairndb/cairn/sql/types/xml"
 )
 
-func defineXML(d definitions) {
-	d.scalar("text(xml)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
-	d.scalar("xmltext(text)",
+func defineXML(d Definitions) {
+	d.Scalar("text(xml)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
+	d.Scalar("xmltext(text)",
 		text1(strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;").Replace))
-	d.scalar("xmlcomment(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.Scalar("xmlcomment(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if strings.Contains(a[0].S+"-", "--") {
 			return types.DNull, pgerror.New(pgerror.InvalidXMLComment, "invalid XML comment")
 		}
 		return types.String("<!--" + a[0].S + "-->"), nil
 	})
 	for _, form := range []string{"", "_document", "_content"} {
-		d.scalar("xml_is_well_formed"+form+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("xml_is_well_formed"+form+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			_, err := xml.Parse(a[0].S, form == "_document" || form == "" && ctx.IsSet("xmloption", "document"))
 			return isWellFormed(err)
 		})
@@ -32,20 +32,20 @@ func defineXML(d definitions) {
 		found, err := queryXML(ctx, a)
 		return types.Bool(len(found) > 0), err
 	}
-	d.scalar("xmlexists(text,xml)", exists)
+	d.Scalar("xmlexists(text,xml)", exists)
 	for _, arguments := range []string{"(text,xml)", "(text,xml,_text)"} {
-		d.scalar("xpath_exists"+arguments, exists)
-		d.scalar("xpath"+arguments, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		d.Scalar("xpath_exists"+arguments, exists)
+		d.Scalar("xpath"+arguments, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			found, err := queryXML(ctx, a)
 			return arrayOf(types.XML, textArray(found).Array().Elems), err
 		})
 	}
-	d.queryingScalar("query_to_xml(text,bool,bool,text)",
+	d.QueryingScalar("query_to_xml(text,bool,bool,text)",
 		func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return rowsAsXML(ctx, a[0].S, "", a[1:])
 		})
-	d.queryingScalar("table_to_xml(regclass,bool,bool,text)", tableAsXML)
-	d.aggregate("xmlagg(xml)", always(func() types.Accumulator { return &xmlJoin{} }))
+	d.QueryingScalar("table_to_xml(regclass,bool,bool,text)", tableAsXML)
+	d.Aggregate("xmlagg(xml)", Always(func() types.Accumulator { return &xmlJoin{} }))
 }
 
 // isWellFormed converts the error of xml.Parse to a boolean, unless it leaves open whether the text is well-formed.

@@ -13,7 +13,7 @@ import (
 // xmlTable returns the rows of XMLTABLE as arrays of text. Its arguments are the path of the rows, the document,
 // alternating prefixes and namespaces, and alternating kinds and paths of the columns. A kind is xml, number or other.
 func xmlTable(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-	rows := &valueRows{}
+	rows := &ValueRows{}
 	if a[1].Null || a[2].Null || a[3].Null {
 		return rows, nil
 	}
@@ -49,7 +49,7 @@ func xmlTable(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 				cells[i] = types.String(*cell)
 			}
 		}
-		rows.values = append(rows.values, arrayOf(types.Text, cells))
+		rows.Values = append(rows.Values, arrayOf(types.Text, cells))
 	}
 	return rows, err
 }
@@ -78,7 +78,7 @@ func rowsAsXML(ctx *types.Context, query, table string, options []types.Datum) (
 		open = "<" + rowName + attributes + ">\n"
 	}
 	var b strings.Builder
-	_, err := eachRow(ctx, query, func(columns []types.Field, row []types.Datum) error {
+	_, err := EachRow(ctx, query, func(columns []types.Field, row []types.Datum) error {
 		b.WriteString(open)
 		for i, c := range columns {
 			name := xml.Name(c.Name, true)

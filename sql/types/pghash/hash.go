@@ -24,14 +24,14 @@ type Seed uint64
 // Otherwise it returns nil and, if PostgreSQL has no hash function for t or for one of its parts, that type.
 func Check(t *types.T) (unhashable *types.T, err error) {
 	switch {
-	case t.OID == types.JSONBOID, t.OID == types.HstoreOID, t.OID == types.ACLItemOID,
-		t.Family == types.MultirangeFamily, t.IsSpatial():
+	case t.OID == types.JSONBOID, t.OID == types.ACLItemOID, t.Family == types.MultirangeFamily,
+		t.Base != nil && t.Base.Hash == types.UnsupportedHash:
 		return nil, pgerror.Unsupported("hashing a value of type " + t.SQLName)
 	case t.Family == types.RangeFamily:
 		return Check(t.Subtype)
 	case !t.HasEquality() && t.Elem == nil && t.Fields == nil, t.Category == 'V',
-		slices.Contains([]string{"money", "tsvector", "tsquery", "ltree", "cube"}, t.Name) && t.Schema == "",
-		t.OID == types.VectorOID, t.OID == types.HalfvecOID, t.OID == types.SparsevecOID:
+		slices.Contains([]string{"money", "tsvector", "tsquery"}, t.Name) && t.Schema == "",
+		t.Base != nil && t.Base.Hash == types.NoHash:
 		return t, nil
 	case t.Family == types.ArrayFamily:
 		return Check(t.Elem)
@@ -103,7 +103,7 @@ func (seed Seed) text(ctx *types.Context, t *types.T, d types.Datum) (uint64, er
 			halves = binary.LittleEndian.AppendUint16(halves, uint16(narrow>>16))
 			return seed.bytes(binary.LittleEndian.AppendUint16(halves, uint16(narrow))), nil
 		}
-	case t.OID == types.CitextOID && !t.Collation.IsNondeterministic():
+	case t.IsCaseInsensitive() && !t.Collation.IsNondeterministic():
 		return seed.bytes([]byte(t.CollatedText(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil

@@ -2,12 +2,12 @@ package textsearch
 
 import (
 	_ "embed"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/blevesearch/snowballstem"
 
@@ -34,56 +34,44 @@ var stopWords = func() map[string]map[string]bool {
 	return sets
 }()
 
-// unaccentRules has a character and its replacement, which may be empty, on each line. They are the rules that
-// PostgreSQL derives from the Unicode character database and from CLDR's transliteration of Latin to ASCII.
-//
-//go:embed unaccent.tsv
-var unaccentRules string
-
-var unaccented = sync.OnceValue(func() map[rune]string {
-	replacements := map[rune]string{}
-	for _, rule := range pgdata.Rows(unaccentRules) {
-		c, _ := utf8.DecodeRuneInString(rule[0])
-		replacements[c] = strings.Join(rule[1:], "")
-	}
-	return replacements
-})
-
-// Unaccent removes the diacritical marks from a text, and reports whether there were any.
-func Unaccent(text string) (string, bool) {
-	var b []byte
-	replacements, copied := unaccented(), 0
-	for i, c := range text {
-		if c < utf8.RuneSelf {
-			continue
-		}
-		if replacement, ok := replacements[c]; ok {
-			b, copied = append(append(b, text[copied:i]...), replacement...), i+utf8.RuneLen(c)
-		}
-	}
-	if copied == 0 {
-		return text, false
-	}
-	return string(b) + text[copied:], true
-}
-
 // Template is a kind of dictionary. Its value is its OID in pg_ts_template.
 type Template uint32
 
-// The templates. UnaccentTemplate is a member of the extension unaccent.
+// The templates of pg_catalog.
 const (
 	SimpleTemplate   Template = 3727
 	SnowballTemplate Template = 13150
-	UnaccentTemplate Template = 14600
 )
 
-// Templates lists the templates.
-var Templates = []Template{SimpleTemplate, SnowballTemplate, UnaccentTemplate}
-
-// String returns the template's name.
-func (t Template) String() string {
-	return map[Template]string{SimpleTemplate: "simple", SnowballTemplate: "snowball", UnaccentTemplate: "unaccent"}[t]
+type templateDefinition struct {
+	// title is how errors refer to the template. names are those of its options, of which required must be given.
+	name, title, required string
+	names                 []string
+	filter                Filter
 }
+
+var templates = map[Template]templateDefinition{
+	SimpleTemplate: {name: "simple", title: "simple dictionary", names: []string{"StopWords", "Accept"}},
+	SnowballTemplate: {
+		name: "snowball", title: "Snowball", required: "Language", names: []string{"StopWords", "Language"},
+	},
+}
+
+// A Filter returns the replacement of a word, and whether that differs from it.
+type Filter func(word string) (string, bool)
+
+// RegisterFilter adds a template whose dictionaries pass the words that a filter has changed to the next dictionary.
+// They require the option Rules, whose only value is the template's name. title is the name in errors. RegisterFilter
+// must only be called from init functions.
+func RegisterFilter(t Template, name, title string, filter Filter) {
+	templates[t] = templateDefinition{name, title, "Rules", []string{"Rules"}, filter}
+}
+
+// Templates returns the templates in the order of their OIDs.
+func Templates() []Template { return slices.Sorted(maps.Keys(templates)) }
+
+// String returns the template's name, or "" if there is no such template.
+func (t Template) String() string { return templates[t].name }
 
 // Option is an option of a dictionary.
 type Option struct {
@@ -101,8 +89,9 @@ type Dictionary struct {
 	Template Template
 	Options  []Option
 
-	stem func(*snowballstem.Env) bool
-	stop map[string]bool
+	stem   func(*snowballstem.Env) bool
+	stop   map[string]bool
+	filter Filter
 	// passes is set if the words that are not stop words are left to the next dictionary.
 	passes bool
 }
@@ -123,8 +112,8 @@ const maxStemmed = 1000
 
 // Lexize returns the lexeme of a Known word, or the replacement of a Filtered one.
 func (d *Dictionary) Lexize(word string) (string, Outcome) {
-	if d.Template == UnaccentTemplate {
-		if word, changed := Unaccent(word); changed {
+	if d.filter != nil {
+		if word, changed := d.filter(word); changed {
 			return word, Filtered
 		}
 		return "", Unknown
@@ -145,21 +134,14 @@ func (d *Dictionary) Lexize(word string) (string, Outcome) {
 	return env.Current(), Known
 }
 
-// templateOptions has, for each template, how errors refer to it, and the names of its options as errors spell them.
-// The option required must be given.
-var templateOptions = map[Template]struct {
-	title, required string
-	names           []string
-}{
-	SimpleTemplate:   {"simple dictionary", "", []string{"StopWords", "Accept"}},
-	SnowballTemplate: {"Snowball", "Language", []string{"StopWords", "Language"}},
-	UnaccentTemplate: {"Unaccent", "Rules", []string{"Rules"}},
-}
-
 // NewDictionary returns a dictionary. The errors are those of CREATE TEXT SEARCH DICTIONARY for invalid options, and
 // 0A000 for a file that is not built in.
 func NewDictionary(oid uint32, t Template, options []Option) (*Dictionary, error) {
-	d, known := &Dictionary{OID: oid, Template: t, Options: options}, templateOptions[t]
+	known, exists := templates[t]
+	if !exists {
+		return nil, pgerror.Unsupported(fmt.Sprint("the text search template with OID ", uint32(t)))
+	}
+	d := &Dictionary{OID: oid, Template: t, Options: options, filter: known.filter}
 	var seen []string
 	for _, o := range options {
 		i := slices.IndexFunc(known.names, func(name string) bool { return strings.ToLower(name) == o.Name })
@@ -191,7 +173,7 @@ func (d *Dictionary) set(o Option) error {
 			return missingFile(o.Value, ".stop")
 		}
 	case "rules":
-		if o.Value != "unaccent" {
+		if o.Value != d.Template.String() {
 			return missingFile(o.Value, ".rules")
 		}
 	case "language":

@@ -1,5 +1,5 @@
 // Package textsearch implements PostgreSQL's full text search: the tsvector and tsquery types, the default parser and
-// dictionaries, matching, ranking and highlighting. It also implements the trigram similarity of pg_trgm.
+// dictionaries, matching, ranking and highlighting.
 //
 //	text ──Tokenizer──▶ tokens ──Configuration──▶ lexemes ──Document──▶ Vector ─┐
 //	text ──ParseQuery──▶ Query ─────────────────────────────────────────────────┴─▶ Matches, Rank, Headline

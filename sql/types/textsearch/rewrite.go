@@ -26,7 +26,7 @@ func QuerySortKey(encoded string) string {
 func appendSortKey(key []byte, s string) (_ []byte, rest string, size int) {
 	if s[0] == wordWire {
 		word, rest, _ := strings.Cut(s[3:], "\x00")
-		key = binary.BigEndian.AppendUint32(append(key, 1), ^(checksum(word) ^ 1<<31))
+		key = binary.BigEndian.AppendUint32(append(key, 1), ^(Checksum(word) ^ 1<<31))
 		return append(append(key, word...), 0), rest, len(word) + 1
 	}
 	operator, operands := Operator(s[1]), s[2:]
@@ -45,8 +45,8 @@ func appendSortKey(key []byte, s string) (_ []byte, rest string, size int) {
 	return key, rest, size
 }
 
-// checksum is PostgreSQL's legacy CRC-32, by which it orders the words of a query.
-func checksum(word string) uint32 {
+// Checksum is PostgreSQL's legacy CRC-32, by which it orders the words of a query.
+func Checksum(word string) uint32 {
 	sum := ^uint32(0)
 	for i := range len(word) {
 		sum = crc32.IEEETable[byte(sum>>24)^word[i]] ^ sum<<8
@@ -103,7 +103,7 @@ func compareFlat(a, b *flat) int {
 	aWord, bWord := a.node.Operator == NoOperator, b.node.Operator == NoOperator
 	switch {
 	case aWord && bWord:
-		return cmp.Or(cmp.Compare(int32(checksum(b.node.Word)), int32(checksum(a.node.Word))),
+		return cmp.Or(cmp.Compare(int32(Checksum(b.node.Word)), int32(Checksum(a.node.Word))),
 			strings.Compare(a.node.Word, b.node.Word))
 	case aWord:
 		return 1

@@ -82,7 +82,7 @@ func TestCapture(t *testing.T) {
 
 // wordsOfScripts returns the names and operators in the scripts of the built-in extensions.
 func wordsOfScripts(t *testing.T) (words []string) {
-	files, err := filepath.Glob("../../../sql/schemachange/extensions/*.sql")
+	files, err := filepath.Glob("../../../sql/extension/*/install.sql")
 	must(t, err)
 	word := regexp.MustCompile(`[a-z_][a-z_0-9]*|[-+*/<>=|@]+`)
 	for _, file := range files {

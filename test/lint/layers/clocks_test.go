@@ -22,7 +22,7 @@ var clockRules = []struct {
 			"kv/hlc/clock.go", "sql/types/context.go",
 			// Nothing depends on these being right.
 			"sql/exec/scancache/segment.go", "sql/gateway/querystats/contention.go", "sql/table/rowenc/large.go",
-			"sql/types/extension/pgcrypto/pgp_message.go",
+			"sql/extension/pgcrypto/pgp_message.go",
 		},
 	},
 	{

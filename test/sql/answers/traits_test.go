@@ -7,6 +7,7 @@ import (
 
 	_ "github.com/cairndb/cairn/sql/feature/builtin"
 	"github.com/cairndb/cairn/sql/pgerror"
+	_ "github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -18,10 +18,10 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/cairndb/cairn/sql/feature/builtin"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	_ "github.com/cairndb/cairn/sql/types/mysqltypes"
-	_ "github.com/cairndb/cairn/sql/types/postgis"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 

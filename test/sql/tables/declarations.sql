@@ -1,6 +1,6 @@
 -- This view exists on both servers. The column "fields" has a line of pg_proc.tsv without its OID.
 create view declarations as
-select p.oid, proname::text as name, arguments, prosrc as symbol, array[
+select p.oid, proname::text as name, arguments, case when prolang = 14 then '' else prosrc end as symbol, array[
     proname::text, prokind::text, arguments, case when provariadic <> 0 then 'v' else '' end, pronargdefaults::text,
     coalesce(array_to_string(proargnames[1:pronargs], ','), ''), r.typname::text,
     case

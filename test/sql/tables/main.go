@@ -1,7 +1,8 @@
 // Command tables regenerates the tables that Cairn takes from PostgreSQL, such as those of types and operators. Run it
 // with `make generate NAME=tables`. It starts PostgreSQL 17, and version 18 for the later functions that Cairn has.
 //
-// In the SQL files of this folder, the line "-- Table: PATH" begins the statements whose rows become that file. They
+// In the SQL files of this folder, the line "-- Table: PATH" begins the statements whose rows become that file. It
+// can have several patterns of paths, and :file then stands for each existing file that matches. The statements
 // can read the present contents of all tables with the function stored, because Cairn has only some of PostgreSQL's
 // functions and settings, and because an OID that a store may contain must never change.
 package main
@@ -13,6 +14,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -91,8 +93,17 @@ func script(name string) string {
 
 func tablesOf(name string) (tables []*table) {
 	for _, section := range strings.Split(script(name), "\n-- Table: ")[1:] {
-		path, statements, _ := strings.Cut(section, "\n")
-		tables = append(tables, &table{path: path, statements: statements})
+		patterns, statements, _ := strings.Cut(section, "\n")
+		for pattern := range strings.FieldsSeq(patterns) {
+			paths, err := filepath.Glob(pattern)
+			if err != nil {
+				panic(err)
+			}
+			for _, path := range paths {
+				own := strings.ReplaceAll(statements, ":file", "'"+path+"'")
+				tables = append(tables, &table{path: path, statements: own})
+			}
+		}
 	}
 	return tables
 }

@@ -10,7 +10,7 @@ create table files (path text, content text);
 -- stored returns the line numbers and the fields of the file whose path ends with the argument, before this run.
 create function stored(file text) returns table (n int8, f text[]) begin atomic
     select n, string_to_array(line, e'\t') from files, string_to_table(content, e'\n') with ordinality u (line, n)
-    where path like '%/' || file and line ~ '^[^#]';
+    where '/' || path like '%/' || file and line ~ '^[^#]';
 end;
 
 -- shared_file returns a file of the server's installation.

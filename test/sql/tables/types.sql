@@ -86,7 +86,7 @@ select split_part(convert_from(content, 'UTF8'), e'\n', 1) from zone_files where
 select string_agg(name, ' ' order by name), replace(encode(content, 'base64'), e'\n', '')
 from zone_files where name ~ '^[A-Z]' and name <> 'Factory' group by content order by 1;
 
--- Table: sql/types/textsearch/unaccent.tsv
+-- Table: sql/extension/unaccent/rules.tsv
 -- Version 17 puts a space before a fraction such as 1/2. Cairn does not, because stored index entries would change.
 select replace(regexp_replace(line, '\t" ?(.*)"$', e'\t\\1'), '""', '"')
 from string_to_table(shared_file('tsearch_data/unaccent.rules'), e'\n') line where line <> '';
