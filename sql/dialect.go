@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // This file is the boundary between the session and MySQL mode. The rest of the package implements PostgreSQL's

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // mysqlSession holds the state that only MySQL mode needs, and implements dialectHooks. The hooks drive the
@@ -25,7 +25,7 @@ import (
 //   - A failed statement is rolled back, but its block continues.
 type mysqlSession struct {
 	session     *Session
-	parser      mysql.Parser
+	parser      mysqlparser.Parser
 	variables   variables
 	diagnostics diagnostics
 	inserts     inserts

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cairndb/cairn/sql/catalog/mysqlcatalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqlcatalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // diagnostics is MySQL's diagnostics area: the notes, warnings and error of the last statement. It is safe for

@@ -4,10 +4,10 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // syntax says how SQL text is parsed. The zero value is PostgreSQL's dialect.
@@ -45,7 +45,7 @@ func (d syntax) keyPrefix() string {
 // grammar returns the dialect's parser.
 func (d syntax) grammar() parser.Grammar {
 	if d.mysql {
-		return mysql.Grammar(d.mode)
+		return mysqlparser.Grammar(d.mode)
 	}
 	return postgres.Grammar
 }
@@ -79,7 +79,7 @@ func (m *mysqlSession) parseSmall(text string, d syntax) ([]parser.Statement, er
 // scan computes the fingerprint of a query string and finds its literals.
 func (s *Session) scan(text string) {
 	if d := s.dialect.syntax(); d.mysql {
-		mysql.Scan(&s.frame.literals, d.keyPrefix(), text, d.mode)
+		mysqlparser.Scan(&s.frame.literals, d.keyPrefix(), text, d.mode)
 		return
 	}
 	s.frame.literals.Scan(text)
@@ -113,7 +113,7 @@ func (d syntax) redactWith(r postgres.Redactor) string {
 // normalize passes the tokens of a statement to n.
 func (d syntax) normalize(n *postgres.Normalizer) {
 	if d.mysql {
-		mysql.Normalize(n, d.mode)
+		mysqlparser.Normalize(n, d.mode)
 	} else {
 		n.Scan()
 	}

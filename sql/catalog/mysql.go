@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 )
 
 // This file holds the parts of descriptors that exist for MySQL's dialect. Package mysqlcatalog presents descriptors in

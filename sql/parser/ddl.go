@@ -1,6 +1,6 @@
 package parser
 
-import "github.com/cairndb/cairn/sql/types/mysqltypes"
+import "github.com/cairndb/cairn/sql/mysql/mysqltypes"
 
 // CreateTable is CREATE TABLE or CREATE TABLE ... AS query.
 type CreateTable struct {

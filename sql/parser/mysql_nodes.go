@@ -1,9 +1,9 @@
 package parser
 
-// This file holds the nodes that only parser/mysql produces, and explains the fields of shared nodes that only it sets.
+// This file holds the nodes that only sql/mysql/mysqlparser produces, and explains the fields of shared nodes that only it sets.
 //
 // LooseCoercion, on expressions, joins, set operations and VALUES, selects MySQL's coercion rules. Operands of
-// different types are converted as sql/types/mysqltypes specifies, where PostgreSQL would report an error. For example,
+// different types are converted as sql/mysql/mysqltypes specifies, where PostgreSQL would report an error. For example,
 // 1 = '1x' is true. Integer arithmetic is done in 64 bits, division returns a decimal, and division by zero
 // returns NULL.
 //

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // The mysql*.go files implement the DDL that only MySQL's dialect has. The parser translates one MySQL statement into a
@@ -34,7 +34,7 @@ func (m *dialectState) ignoresKey(f *catalog.ForeignKey) bool {
 // BodyGrammar returns the parser for the dialect in which a function's body was written.
 func BodyGrammar(f *catalog.Function) parser.Grammar {
 	if f.MySQL {
-		return mysql.Grammar(0)
+		return mysqlparser.Grammar(0)
 	}
 	if f.BackslashEscapes() {
 		return postgres.EscapesGrammar

@@ -8,14 +8,14 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // moveColumn implements FIRST and AFTER.
@@ -419,5 +419,5 @@ func convertedDefault(column *catalog.Column, c *parser.AlterCommand) parser.Exp
 	if c.Column == nil || isLiteral || column.Dialect == nil || column.Dialect.Type.Name == "" {
 		return c.Default
 	}
-	return mysql.Converted(c.Default, &column.Dialect.Type)
+	return mysqlparser.Converted(c.Default, &column.Dialect.Type)
 }

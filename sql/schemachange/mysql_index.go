@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // skipsIndex reports whether the creation of an index with a MySQL-style name, which is unique only within its table,

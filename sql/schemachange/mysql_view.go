@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // In MySQL, a view refers to tables and columns by name. A statement of that dialect that drops, renames or changes one
@@ -257,7 +257,7 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 	if source.Text == "" {
 		return nil, nil
 	}
-	statements, err := mysql.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
+	statements, err := mysqlparser.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
 	if err != nil {
 		return nil, err
 	}

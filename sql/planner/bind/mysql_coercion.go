@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // This file implements MySQL's coercion rules for syntax nodes that the MySQL parser has marked (MySQL mode). Such a

@@ -1,9 +1,9 @@
 package opt
 
 import (
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // collatedLikePrefix is like likePrefix for a call that satisfies isCollatedLike.

@@ -21,7 +21,6 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/builtin"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
-	_ "github.com/cairndb/cairn/sql/types/mysqltypes"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 

@@ -1,8 +1,8 @@
-package mysql
+package mysqlparser
 
 import (
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // Normalize is postgres.Normalizer.Scan for this dialect.

@@ -1,4 +1,4 @@
-package mysql
+package mysqlparser
 
 import (
 	_ "embed"
@@ -8,10 +8,10 @@ import (
 	"github.com/pingcap/tidb/pkg/parser/ast"
 	tidbmysql "github.com/pingcap/tidb/pkg/parser/mysql"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // functionTable lists the names of MySQL's functions, with one line per chapter of its manual.

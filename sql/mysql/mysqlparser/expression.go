@@ -1,4 +1,4 @@
-package mysql
+package mysqlparser
 
 import (
 	"fmt"
@@ -11,9 +11,9 @@ import (
 	"github.com/pingcap/tidb/pkg/parser/opcode"
 	driver "github.com/pingcap/tidb/pkg/parser/test_driver"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 const noPosition = parser.NoPosition
@@ -58,7 +58,7 @@ func castTo(t *types.T, e parser.Expression) parser.Expression {
 	return &parser.Cast{Position: noPosition, Argument: e, Type: typeName(t)}
 }
 
-// call returns a call of a function that sql/types/mysqltypes implements.
+// call returns a call of a function that sql/mysql/mysqltypes implements.
 func call(function string, at parser.Position, arguments ...parser.Expression) *parser.Call {
 	return &parser.Call{
 		Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments,

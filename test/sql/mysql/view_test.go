@@ -1,4 +1,4 @@
-package sql_test
+package mysql_test
 
 import (
 	"context"

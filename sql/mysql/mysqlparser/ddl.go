@@ -1,4 +1,4 @@
-package mysql
+package mysqlparser
 
 import (
 	"cmp"
@@ -8,9 +8,9 @@ import (
 
 	"github.com/pingcap/tidb/pkg/parser/ast"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 func ddlBatch(tag string, list ...parser.Node) parser.Node {

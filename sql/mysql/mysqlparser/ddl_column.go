@@ -1,4 +1,4 @@
-package mysql
+package mysqlparser
 
 import (
 	"cmp"
@@ -10,10 +10,10 @@ import (
 	tidbmysql "github.com/pingcap/tidb/pkg/parser/mysql"
 	tidbtypes "github.com/pingcap/tidb/pkg/parser/types"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // typeNames maps the grammar's type codes to type names.

@@ -1,4 +1,4 @@
-package mysql
+package mysqlparser
 
 import (
 	"cmp"
@@ -7,9 +7,9 @@ import (
 
 	"github.com/pingcap/tidb/pkg/parser/ast"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 func (l *lowering) statement(n ast.StmtNode) parser.Node {

@@ -1,10 +1,10 @@
-package mysql
+package mysqlparser
 
 import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 )
 
 // Drivers, connection pools and psql send their housekeeping statements in PostgreSQL's syntax, whatever the session's

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 )
 
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }

@@ -1,12 +1,12 @@
-package mysql
+package mysqlparser
 
 import (
 	"strings"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // token is a lexical token, with as much detail as routing and rewriting need before the grammar runs.

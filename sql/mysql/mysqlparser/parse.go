@@ -1,13 +1,13 @@
-// Package mysql parses MySQL's dialect with pingcap's grammar, and lowers the result to Cairn's syntax tree.
+// Package mysqlparser parses MySQL's dialect with pingcap's grammar, and lowers the result to Cairn's syntax tree.
 //
 //	text → tokens ─┬─ statements that drivers send (route.go) → parser/postgres ─────┬→ parser.Statement
 //	               └─ in-place rewriting (rewrite.go) → pingcap's parser → lowering ─┘
 //
 // A construct whose meaning differs from PostgreSQL's becomes a node with LooseCoercion or MySQLSemantics set (see
-// sql/parser/mysql_nodes.go), or a call of a function in sql/types/mysqltypes. Names are folded to lower case, and a
+// sql/parser/mysql_nodes.go), or a call of a function in sql/mysql/mysqltypes. Names are folded to lower case, and a
 // MySQL database is a schema. A feature that cannot be lowered is rejected by name (0A000), and a clause that has no
 // effect is reported in Statement.Notices.
-package mysql
+package mysqlparser
 
 import (
 	"fmt"
@@ -20,10 +20,10 @@ import (
 	"github.com/pingcap/tidb/pkg/parser/ast"
 	tidbmysql "github.com/pingcap/tidb/pkg/parser/mysql"
 
+	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // Parser parses query strings. It is not safe for concurrent use. The zero value is ready to use.
