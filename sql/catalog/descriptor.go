@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // ID identifies a descriptor. It is also the object's OID.
@@ -190,9 +191,9 @@ type View struct {
 	Orphaned string `json:"orphaned,omitempty"`
 	// Source is set for a view of MySQL's dialect. Query has the conversions that the types of its columns required, so
 	// the source is bound again when those change.
-	Source   *ViewSource `json:"source,omitempty"`
-	Triggers Triggers    `json:"triggers,omitempty"`
-	Rules    Rules       `json:"rules,omitempty"`
+	Source   *declaration.View `json:"source,omitempty"`
+	Triggers Triggers          `json:"triggers,omitempty"`
+	Rules    Rules             `json:"rules,omitempty"`
 }
 
 func (v *View) partLists() []partList {

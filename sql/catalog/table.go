@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // OnCommit is the ON COMMIT action of a temporary table. The values are stored and must not be renumbered.
@@ -100,7 +101,7 @@ type Column struct {
 	Compression byte     `json:"compression,omitempty"`
 	Options     []string `json:"options,omitempty"`
 	// Dialect is set for a column that was defined in another dialect. It applies to sessions of every dialect.
-	Dialect *ColumnDialect `json:"declared,omitempty"`
+	Dialect *declaration.Column `json:"declared,omitempty"`
 }
 
 // IndexColumn is a key column of an index.

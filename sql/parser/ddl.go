@@ -1,6 +1,8 @@
 package parser
 
-import "github.com/cairndb/cairn/sql/mysql/mysqltypes"
+import (
+	"github.com/cairndb/cairn/sql/types/declaration"
+)
 
 // CreateTable is CREATE TABLE or CREATE TABLE ... AS query.
 type CreateTable struct {
@@ -45,7 +47,7 @@ type ColumnDefinition struct {
 	Options           []Option
 	// Declared holds the type and attributes that the column was declared with in MySQL mode. Type is then its
 	// storage type.
-	Declared *mysqltypes.Declaration
+	Declared *declaration.Column
 	// Compression is the method of the clause COMPRESSION, or "".
 	Compression string
 	// Storage is the mode of the clause STORAGE, or "".
@@ -203,7 +205,7 @@ type CreateView struct {
 	Name      TableName
 	Columns   []string
 	Query     Query
-	Source    *mysqltypes.ViewSource // the statement, if it is in MySQL's dialect
+	Source    *declaration.View // the statement, if it is in MySQL's dialect
 	Replace   bool
 	Temporary bool
 	Recursive bool

@@ -12,7 +12,7 @@ type Insert struct {
 	Overriding Overriding
 	OnConflict *OnConflict
 	Returning  []Target
-	// MySQLSemantics selects MySQL's rules for INSERT; see mysql_nodes.go.
+	// MySQLSemantics selects MySQL's rules for INSERT; see dialect_nodes.go.
 	MySQLSemantics bool
 	// IgnoreErrors is set for INSERT IGNORE. A value that does not fit its column raises a warning, and the nearest
 	// value that fits is stored.
@@ -82,7 +82,7 @@ type Update struct {
 	// Joined marks a multi-table UPDATE. From lists all relations, Table is empty, and the relations whose columns are
 	// assigned are updated.
 	Joined bool
-	// MySQLSemantics selects MySQL's rules for UPDATE; see mysql_nodes.go.
+	// MySQLSemantics selects MySQL's rules for UPDATE; see dialect_nodes.go.
 	MySQLSemantics bool
 	Tail           // ORDER BY and LIMIT only
 }

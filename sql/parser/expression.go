@@ -102,7 +102,7 @@ type Binary struct {
 	Right         Expression
 	LooseCoercion bool
 	// Signed allows the result to be negative even if an operand is unsigned, as MySQL's NO_UNSIGNED_SUBTRACTION mode
-	// does. It applies only if LooseCoercion is set (see mysql_nodes.go).
+	// does. It applies only if LooseCoercion is set (see dialect_nodes.go).
 	Signed bool
 }
 

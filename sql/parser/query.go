@@ -62,7 +62,7 @@ type Select struct {
 	Having          Expression
 	Windows         []*Window
 	Tail
-	// MySQLSemantics selects MySQL's rules for SELECT; see mysql_nodes.go.
+	// MySQLSemantics selects MySQL's rules for SELECT; see dialect_nodes.go.
 	MySQLSemantics bool
 	// AnyValues allows any ungrouped column in a grouped query, and takes its value from an arbitrary row of the group.
 	AnyValues bool

@@ -112,7 +112,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	if !isTable {
 		return nil
 	}
-	if collation, isRecorded := source.DefaultCollation(); isRecorded {
+	if collation, isRecorded := source.Parameter(catalog.CollationParameter); isRecorded {
 		c.table.SetDefaultCollation(collation)
 	}
 	for _, old := range source.VisibleColumns() {

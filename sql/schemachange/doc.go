@@ -27,7 +27,7 @@
 //	descriptors.go    looking up, locking and editing descriptors
 //	binder.go         binding and printing of SQL
 //	cleanup.go        creation of cleanup jobs
-//	mysql*.go         DDL that only MySQL's dialect has
+//	dialect*.go       the interface of another dialect, and the DDL that only it has
 //
 // Most other files implement the statements that they are named after. These are shared by several statements:
 //

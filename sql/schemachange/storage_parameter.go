@@ -10,7 +10,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/placement"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/access"
@@ -65,7 +64,7 @@ var (
 		placement.Constraints:             {kind: "string"},
 		placement.LeasePreferences:        {kind: "string"},
 		catalog.AuditParameter:            {kind: "string"},
-		mysqltypes.CollationParameter:     {kind: "string"},
+		catalog.CollationParameter:        {kind: "string"},
 		catalog.ColocateParameter:         {kind: "string"},
 		catalog.TTLParameter:              {kind: "interval"},
 		catalog.TTLColumnParameter:        {kind: "string"},

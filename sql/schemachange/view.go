@@ -8,7 +8,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/lock"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -25,7 +24,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	if temporary && s.Name.MySQL {
-		return mysqltypes.Error(1352, pgerror.FeatureNotSupported, "View's SELECT refers to a temporary table")
+		return pgerror.Newf(pgerror.FeatureNotSupported, "View's SELECT refers to a temporary table")
 	}
 	if temporary && !s.Temporary && s.Name.Schema == "" {
 		env.report.notice(pgerror.SuccessfulCompletion, "%s %q will be a temporary %[1]s",

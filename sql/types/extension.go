@@ -2,7 +2,6 @@ package types
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -87,7 +86,7 @@ func RegisterExtension(e *Extension) {
 		})
 	}
 	addDeclared(declared, e.Name+".", e.Declarations)
-	maps.Copy(functionCosts, byName(e.Costs))
+	RegisterCosts(e.Costs)
 	for _, name := range e.Lacking {
 		lackingMembers[name] = e
 	}

@@ -1,6 +1,9 @@
 package types
 
-import "strings"
+import (
+	"maps"
+	"strings"
+)
 
 // A Cost estimates the working memory that a function needs for one argument, including its share of the result. It
 // need not be exact: TestEachCall in test/sql/builtins reports the calls that use much more than they reserve.
@@ -138,7 +141,7 @@ var functionCosts = byName(map[string]Cost{
 	array_fill array_position arraycontains arraycontained arrayoverlap array_eq array_ne unnest
 	jsonb_eq jsonb_ne jsonb_lt jsonb_le jsonb_gt jsonb_ge jsonb_cmp jsonb_contains jsonb_contained jsonb_exists
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
-	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat`: {},
+	json_array_length`: {},
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {PerByte: 1},
@@ -153,10 +156,16 @@ var functionCosts = byName(map[string]Cost{
 	sql_json_arrayagg sql_json_objectagg`: {PerByte: 6, Items: jsonDepth, PerItem: levelBytes},
 	`normalize is_normalized`: {PerByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
-	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {PerByte: 128},
-	`mysql_json_*`:                    jsonTree,
-	`xml texttoxml xmlparse xml_is_*`: xmlTree,
+	`to_char to_date to_timestamp to_number`:                                       {PerByte: 128},
+	`xml texttoxml xmlparse xml_is_*`:                                              xmlTree,
 })
+
+// RegisterCosts adds entries to functionCosts. It may be called only during package initialization, before those
+// functions are registered.
+func RegisterCosts(costs map[string]Cost) { maps.Copy(functionCosts, byName(costs)) }
+
+// JSONTreeCost is the cost of parsing a JSON text.
+var JSONTreeCost = jsonTree
 
 // ignoresSize lists the functions that at most compare their arguments, or copy them after a call of Context.Reserve.
 // They have no guard, because computing the size of an array argument could take longer than the call itself.

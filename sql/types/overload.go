@@ -110,6 +110,12 @@ type Overload struct {
 	// Implies is the OID of a commutative operator that holds for the first two arguments if the function returns true,
 	// or 0. If there is a third argument, the operator holds once one of the others is widened by that distance.
 	Implies OID
+	// MatchBounds, if set, is for a function that matches a string against a constant pattern. It returns the range
+	// [low, high) that contains all matches in the order of the string's type, if it knows one.
+	MatchBounds func(text, pattern *T, value string) (low, high string, ok bool)
+	// OrderedDistinct names an aggregate that replaces this one in a call with both DISTINCT and ORDER BY, and removes
+	// duplicates itself. Such a call may then sort by expressions that are not arguments.
+	OrderedDistinct string
 
 	// UserDefined is set for a function that CREATE FUNCTION has defined. It has no implementation of its own, and its
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.

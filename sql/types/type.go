@@ -1,6 +1,8 @@
 package types
 
-import "fmt"
+import (
+	"github.com/cairndb/cairn/sql/types/declaration"
+)
 
 // OID is a PostgreSQL object identifier.
 type OID uint32
@@ -80,7 +82,7 @@ type T struct {
 	OrderedKeys bool
 	// Dialect is the type that the value has in another dialect, such as MySQL's ENUM, or nil. It passes with a column
 	// through subqueries, CTEs and views, and affects only how that dialect binds expressions. Equal ignores it.
-	Dialect fmt.Stringer
+	Dialect *declaration.Type
 }
 
 // Field is a column of a composite type.

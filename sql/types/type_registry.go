@@ -3,11 +3,11 @@ package types
 import (
 	"cmp"
 	_ "embed"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/types/declaration"
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
@@ -222,13 +222,17 @@ func (t *T) AsDomain(domain *DomainName) *T {
 	return &c
 }
 
-// WithDialect returns t with another value of the field Dialect.
-func (t *T) WithDialect(dialect fmt.Stringer) *T {
-	if t.Dialect == dialect {
+// WithDialect returns t as the storage type of a declared type, which may be nil. The result's Dialect is nil unless
+// that type affects expressions.
+func (t *T) WithDialect(declared *declaration.Type) *T {
+	if !declared.AffectsExpressions() {
+		declared = nil
+	}
+	if t.Dialect == declared {
 		return t
 	}
 	c := *t
-	c.Dialect = dialect
+	c.Dialect = declared
 	return &c
 }
 

@@ -41,4 +41,5 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/feature/transfer"
 	_ "github.com/cairndb/cairn/sql/feature/ttl"
+	_ "github.com/cairndb/cairn/sql/mysql"
 )

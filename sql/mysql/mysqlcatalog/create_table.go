@@ -15,7 +15,7 @@ func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``
 // createTable returns the CREATE TABLE statement for t, as SHOW CREATE TABLE prints it.
 func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) (string, error) {
 	var lines []string
-	collation, _ := t.DefaultCollation()
+	collation, _ := mysqltypes.DefaultCollation(t)
 	for _, c := range t.VisibleColumns() {
 		lines = append(lines, columnDefinition(c, collation))
 	}

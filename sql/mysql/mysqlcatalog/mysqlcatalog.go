@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // Listing is the result of a SHOW statement.
@@ -168,8 +169,8 @@ func tables(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing)
 }
 
 func typeOf(c *catalog.Column) string {
-	if t := c.MySQLType(); t != nil {
-		return t.String()
+	if t := mysqltypes.TypeOf(c); t != nil {
+		return mysqltypes.Format(t)
 	}
 	return c.Type.String()
 }
@@ -184,7 +185,7 @@ func collationOf(c *catalog.Column) any {
 
 // declarationOf returns a column's MySQL attributes. An expression that was written in PostgreSQL's dialect is returned
 // in that dialect.
-func declarationOf(c *catalog.Column) (d mysqltypes.Declaration) {
+func declarationOf(c *catalog.Column) (d declaration.Column) {
 	if c.Dialect != nil {
 		d = *c.Dialect
 	}

@@ -8,9 +8,11 @@ import (
 
 	"github.com/pingcap/tidb/pkg/parser/ast"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 func ddlBatch(tag string, list ...parser.Node) parser.Node {
@@ -125,7 +127,7 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 	out := &parser.CreateView{
 		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select),
 		Replace: x.OrReplace, AnyColumns: x.OrReplace,
-		Source: &mysqltypes.ViewSource{Text: strings.Clone(l.text[l.begin:l.end]), Mode: l.mode},
+		Source: &declaration.View{Text: strings.Clone(l.text[l.begin:l.end]), Mode: uint16(l.mode)},
 	}
 	if invoker {
 		out.Options = []parser.Option{{Position: noPosition, Name: "security_invoker", Value: "true", HasValue: true}}
@@ -155,7 +157,7 @@ func (l *lowering) tableDefinition(t *ast.TableName) *tableDefinition {
 // collationOption returns the storage parameter that records the table's default collation.
 func (t *tableDefinition) collationOption() []parser.Option {
 	return []parser.Option{
-		{Position: noPosition, Name: mysqltypes.CollationParameter, Value: t.collationName, HasValue: true},
+		{Position: noPosition, Name: catalog.CollationParameter, Value: t.collationName, HasValue: true},
 	}
 }
 
@@ -540,7 +542,7 @@ func (a *alteration) alterDefault(c *ast.ColumnDef) {
 		return
 	}
 	e := a.expression(c.Options[0].Expr)
-	declared := &mysqltypes.Declaration{Default: "(" + formatNode(c.Options[0].Expr) + ")"}
+	declared := &declaration.Column{Default: "(" + formatNode(c.Options[0].Expr) + ")"}
 	if t, value, isLiteral := literalValue(e); isLiteral && !value.Null && mysqltypes.ClassOf(t).IsNumber() {
 		e = stringConstant(t.Text(nil, value)) // A string literal can be read as any type.
 	}

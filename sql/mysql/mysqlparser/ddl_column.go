@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // typeNames maps the grammar's type codes to type names.
@@ -29,8 +30,8 @@ var typeNames = map[byte]string{
 }
 
 // columnType lowers the type of a column.
-func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.ColumnType {
-	out := mysqltypes.ColumnType{
+func (l *lowering) columnType(column string, t *tidbtypes.FieldType) declaration.Type {
+	out := declaration.Type{
 		Name: typeNames[t.GetType()], Length: t.GetFlen(), Scale: max(t.GetDecimal(), 0),
 		Unsigned: tidbmysql.HasUnsignedFlag(t.GetFlag()),
 	}
@@ -72,13 +73,13 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 }
 
 // checked fills in a type's default length, and fails if its length, scale or members are invalid.
-func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.ColumnType {
+func (l *lowering) checked(column string, t declaration.Type) declaration.Type {
 	if t.Length = max(t.Length, 0); t.Name == "decimal" && t.Length == 0 {
 		t.Length = 10
 	}
-	if err := t.Validate(column); err != nil {
+	if err := mysqltypes.Validate(&t, column); err != nil {
 		l.fail(err)
-		return mysqltypes.ColumnType{Name: "int"}
+		return declaration.Type{Name: "int"}
 	}
 	return t
 }
@@ -92,11 +93,11 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	if t.collationName == mysqltypes.BinaryCharset && c.Tp.GetCharset()+c.Tp.GetCollate() == "" && !hasCollation {
 		c.Tp.SetCharset("binary")
 	}
-	declared := &mysqltypes.Declaration{Type: t.columnType(own, c.Tp)}
+	declared := &declaration.Column{Type: t.columnType(own, c.Tp)}
 	if c.Name.Name.O != own {
 		declared.Spelling = c.Name.Name.O
 	}
-	storage := declared.Type.Storage()
+	storage := mysqltypes.Storage(&declared.Type)
 	out := &parser.ColumnDefinition{
 		Position: noPosition, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: noPosition,
 	}
@@ -193,7 +194,7 @@ func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *type
 
 type generatedColumn struct {
 	expression ast.ExprNode
-	declared   *mysqltypes.ColumnType
+	declared   *declaration.Type
 	storage    *types.T
 }
 
@@ -239,8 +240,8 @@ func formatNode(n interface {
 
 // Converted wraps e, a default or a generation expression, in the function that converts a value for a column of the
 // type t. An ordinary assignment cast can then convert the result to the exact storage type.
-func Converted(e parser.Expression, t *mysqltypes.ColumnType) parser.Expression {
-	class := mysqltypes.ClassOf(t.Storage())
+func Converted(e parser.Expression, t *declaration.Type) parser.Expression {
+	class := mysqltypes.ClassOf(mysqltypes.Storage(t))
 	switch {
 	case t.IsYear():
 		return call("stored_year", e.At(), e)
@@ -253,7 +254,7 @@ func Converted(e parser.Expression, t *mysqltypes.ColumnType) parser.Expression 
 	case class == mysqltypes.JSON:
 		return call("as_json", e.At(), e)
 	case class == mysqltypes.Bits:
-		return castTo(t.Storage(), call("stored_bits", e.At(), e))
+		return castTo(mysqltypes.Storage(t), call("stored_bits", e.At(), e))
 	}
 	return call(strings.TrimPrefix(class.Converter(), mysqltypes.Prefix), e.At(), e)
 }
@@ -279,7 +280,7 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 	if storage.OID == types.TimestampTZOID {
 		storage = types.Timestamp
 	}
-	d, err := c.Declared.Type.Store(c.Name, from, storage)(plain, []types.Datum{value})
+	d, err := mysqltypes.Store(&c.Declared.Type, c.Name, from, storage)(plain, []types.Datum{value})
 	if err != nil {
 		l.fail(invalidDefault(c.Name))
 		return null

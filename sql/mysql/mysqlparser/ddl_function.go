@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // The grammar does not support stored functions. This file parses those that consist of one expression directly from
@@ -100,21 +101,21 @@ func (l *lowering) createFunction() parser.Node {
 		!strings.Contains(said, "NOT") {
 		out.Options[1].Value = "stable"
 	}
-	var result mysqltypes.ColumnType
+	var result declaration.Type
 	var declared []declaredParameter
 	for i, c := range table.Cols {
 		t := l.columnType(c.Name.Name.L, c.Tp)
-		isBinary := t.Storage().IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
-		l.refuseIf(len(c.Options) > 0 || c.Tp.GetCollate() != "" && t.Storage().IsCollatable() || isBinary,
+		isBinary := mysqltypes.Storage(&t).IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
+		l.refuseIf(len(c.Options) > 0 || c.Tp.GetCollate() != "" && mysqltypes.Storage(&t).IsCollatable() || isBinary,
 			"a collation or an attribute of a stored function's parameter or result")
 		l.refuseIf(t.Name == "bit", "a stored function with a parameter or a result of the type BIT")
 		if i == 0 {
-			out.Returns, result = typeName(t.Storage()), t
+			out.Returns, result = typeName(mysqltypes.Storage(&t)), t
 			continue
 		}
 		// Declare the parameter with the widest type of its class, such as int8 for any integer type, so that any
 		// value of that class can be passed.
-		wide := mysqltypes.ClassOf(t.Storage()).Type()
+		wide := mysqltypes.ClassOf(mysqltypes.Storage(&t)).Type()
 		if t.Name == "timestamp" {
 			wide = types.TimestampTZ
 		}
@@ -154,8 +155,8 @@ func declaredAs(at parser.Position, arguments ...parser.Expression) parser.Expre
 
 // A declaredParameter is a parameter of a stored function.
 type declaredParameter struct {
-	Name string                `json:"name"`
-	Type mysqltypes.ColumnType `json:"type"`
+	Name string           `json:"name"`
+	Type declaration.Type `json:"type"`
 }
 
 // parameterNamed returns the value of the parameter with a name, or nil. As in MySQL, it hides a column of that name.

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // functionTable lists the names of MySQL's functions, with one line per chapter of its manual.
@@ -92,9 +93,9 @@ func withDigits(c *parser.Call) parser.Expression {
 	}
 	switch strings.TrimPrefix(c.Names[1], mysqltypes.Prefix) {
 	case "now", "current_timestamp", "localtime", "localtimestamp", "sysdate", "utc_timestamp":
-		return castTo((&mysqltypes.ColumnType{Name: "datetime", Scale: int(digits.Int)}).Storage(), c)
+		return castTo(mysqltypes.Storage(&declaration.Type{Name: "datetime", Scale: int(digits.Int)}), c)
 	case "curtime", "current_time", "utc_time":
-		return castTo((&mysqltypes.ColumnType{Name: "time", Scale: int(digits.Int)}).Storage(), c)
+		return castTo(mysqltypes.Storage(&declaration.Type{Name: "time", Scale: int(digits.Int)}), c)
 	}
 	return c
 }
@@ -188,11 +189,12 @@ func (l *lowering) temporalLiteral(kind string, written *parser.Constant) parser
 		l.fail(pgerror.Newf(pgerror.InvalidDatetimeFormat, "Incorrect %s value", kind))
 		return null
 	}
-	t := &mysqltypes.ColumnType{Name: kind}
+	t := &declaration.Type{Name: kind}
 	if _, fraction, ok := strings.Cut(written.Text, "."); ok && kind != "date" {
 		t.Scale = min(len(fraction), 6)
 	}
-	d, err := t.Store("", types.Text, t.Storage())(&types.Context{}, []types.Datum{types.String(written.Text)})
+	store := mysqltypes.Store(t, "", types.Text, mysqltypes.Storage(t))
+	d, err := store(&types.Context{}, []types.Datum{types.String(written.Text)})
 	if err != nil {
 		l.fail(
 			mysqltypes.Error(1525, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s'", strings.ToUpper(kind),
@@ -200,7 +202,7 @@ func (l *lowering) temporalLiteral(kind string, written *parser.Constant) parser
 		)
 		return null
 	}
-	return castTo(t.Storage(), stringConstant(t.Storage().Text(&types.Context{}, d)))
+	return castTo(mysqltypes.Storage(t), stringConstant(mysqltypes.Storage(t).Text(&types.Context{}, d)))
 }
 
 func (l *lowering) cast(x *ast.FuncCastExpr) parser.Expression {
@@ -214,7 +216,7 @@ func (l *lowering) cast(x *ast.FuncCastExpr) parser.Expression {
 		}
 		return call("as_signed", at, value)
 	case tidbmysql.TypeNewDecimal:
-		d := l.checked("", mysqltypes.ColumnType{Name: "decimal", Length: t.GetFlen(), Scale: scale})
+		d := l.checked("", declaration.Type{Name: "decimal", Length: t.GetFlen(), Scale: scale})
 		return call("as_decimal", at, value, integerConstant(d.Length), integerConstant(d.Scale))
 	case tidbmysql.TypeDouble:
 		return call("as_double", at, value)
@@ -223,8 +225,8 @@ func (l *lowering) cast(x *ast.FuncCastExpr) parser.Expression {
 	case tidbmysql.TypeDate:
 		return call("as_date", at, value)
 	case tidbmysql.TypeDatetime, tidbmysql.TypeDuration:
-		to := l.checked("", mysqltypes.ColumnType{Name: typeNames[t.GetType()], Scale: scale})
-		return castTo(to.Storage(), call("as_"+to.Name, at, value))
+		to := l.checked("", declaration.Type{Name: typeNames[t.GetType()], Scale: scale})
+		return castTo(mysqltypes.Storage(&to), call("as_"+to.Name, at, value))
 	case tidbmysql.TypeYear:
 		return call("as_year", at, value)
 	case tidbmysql.TypeJSON:

@@ -4,7 +4,7 @@
 //	               └─ in-place rewriting (rewrite.go) → pingcap's parser → lowering ─┘
 //
 // A construct whose meaning differs from PostgreSQL's becomes a node with LooseCoercion or MySQLSemantics set (see
-// sql/parser/mysql_nodes.go), or a call of a function in sql/mysql/mysqltypes. Names are folded to lower case, and a
+// sql/parser/dialect_nodes.go), or a call of a function in sql/mysql/mysqltypes. Names are folded to lower case, and a
 // MySQL database is a schema. A feature that cannot be lowered is rejected by name (0A000), and a clause that has no
 // effect is reported in Statement.Notices.
 package mysqlparser

@@ -44,7 +44,7 @@ var aggregates = []aggregate{
 		plain,
 	},
 	{"group_concat", "ss*", aString, func() state { return &concatenation{} }, plain},
-	{DistinctConcatenation, "ss*", aString, func() state { return &distinctConcatenation{} }, plain},
+	{distinctConcatName, "ss*", aString, func() state { return &distinctConcatenation{} }, plain},
 	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: types.JSONArray}} }, seesNulls},
 	{
 		"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} },
@@ -97,9 +97,9 @@ func (s *bitsState) add(c *call)             { s.bits = s.combine(s.bits, c.cast
 func (s *bitsState) value(*call) types.Datum { return unsigned(s.bits) }
 func (s *bitsState) sizeBytes() int64        { return 0 }
 
-// DistinctConcatenation is the name, without Prefix, of GROUP_CONCAT(DISTINCT …) for rows that are sorted by something
+// distinctConcatName is the name, without Prefix, of GROUP_CONCAT(DISTINCT …) for rows that are sorted by something
 // other than its arguments, so that equal values need not be adjacent.
-const DistinctConcatenation = "group_concat_distinct"
+const distinctConcatName = "group_concat_distinct"
 
 type distinctConcatenation struct {
 	concatenation

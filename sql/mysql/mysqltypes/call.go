@@ -119,6 +119,12 @@ var parameterTypes = map[byte]*types.T{'s': types.Text, 'i': types.Int8, 'n': ty
 	'm': types.Timestamp, 't': types.Interval, 'j': types.Text}
 
 func init() {
+	types.RegisterCosts(map[string]types.Cost{
+		"mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat": {},
+
+		"mysql_date_format mysql_time_format": {PerByte: 128},
+		"mysql_json_*":                        types.JSONTreeCost,
+	})
 	for _, f := range slices.Concat(
 		conversions, operators, stringFunctions, patternFunctions, numericFunctions, calendarFunctions, clockFunctions,
 		jsonFunctions, otherFunctions,
@@ -133,16 +139,20 @@ func init() {
 		case f.traits&stateless != 0:
 			o.Volatility, o.Traits = 'v', types.RetrySafe|types.Stateless
 		case f.traits&isLike != 0:
-			o.Meaning = types.DialectLike
+			o.MatchBounds = likeBounds
 		case f.traits&stable != 0:
 			o.Volatility = 's'
 		}
 		register(f.names, f.parameters, f.result, o)
 	}
 	for _, a := range aggregates {
-		register(a.name, a.parameters, a.result, types.Overload{
+		o := types.Overload{
 			Kind: types.AggregateFunction, CalledOnNull: a.traits&seesNulls != 0, Accumulate: a.accumulate,
-		})
+		}
+		if a.name == "group_concat" {
+			o.OrderedDistinct = Prefix + distinctConcatName
+		}
+		register(a.name, a.parameters, a.result, o)
 	}
 }
 
@@ -150,7 +160,7 @@ func register(names, parameters string, result func([]*types.T) *types.T, o type
 	parameters, repeats := strings.CutSuffix(parameters, "*")
 	required, optional, _ := strings.Cut(parameters, "|")
 	letters := required + optional
-	o.Return = types.Any
+	o.Return, o.Traits = types.Any, o.Traits|types.Unlisted
 	o.ReturnType = func(arguments []*types.T) (*types.T, error) { return result(arguments), nil }
 	o.ParameterType = func(i int) *types.T {
 		if letters == "" {

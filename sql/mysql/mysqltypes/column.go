@@ -11,20 +11,11 @@ import (
 
 	"github.com/cockroachdb/apd/v3"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
-
-// ColumnType is a column's type as it was declared in MySQL's dialect. It is stored in descriptors, and is immutable.
-type ColumnType struct {
-	// Name is the canonical lower-case name, such as "int", "mediumtext" or "enum".
-	Name string `json:"name"`
-	// Length is the first number in parentheses. Scale is the second, or the fractional seconds precision.
-	Length   int      `json:"length,omitempty"`
-	Scale    int      `json:"scale,omitempty"`
-	Unsigned bool     `json:"unsigned,omitempty"`
-	Members  []string `json:"members,omitempty"` // for ENUM and SET
-}
 
 // integerBits has the widths of the integer types, and largeBytes the maximum sizes of the TEXT and BLOB types.
 var (
@@ -42,7 +33,7 @@ var (
 )
 
 // Storage returns the Cairn type in which the column is stored, without a collation.
-func (t *ColumnType) Storage() *types.T {
+func Storage(t *declaration.Type) *types.T {
 	if bits, ok := integerBits[t.Name]; ok {
 		if t.Unsigned {
 			bits++
@@ -86,28 +77,35 @@ func (t *ColumnType) Storage() *types.T {
 	return types.Text
 }
 
-// ColumnTypeOf returns the closest MySQL type for a column that was created in PostgreSQL's dialect, or nil if there is
-// none.
-func ColumnTypeOf(t *types.T) *ColumnType {
+// TypeOf returns the type of a column in MySQL's dialect, or nil if MySQL has no equivalent.
+func TypeOf(c *catalog.Column) *declaration.Type {
+	if c.Dialect != nil && c.Dialect.Type.Name != "" {
+		return &c.Dialect.Type
+	}
+	return closestType(c.Type)
+}
+
+// closestType returns the MySQL type for a column that was created in PostgreSQL's dialect, or nil.
+func closestType(t *types.T) *declaration.Type {
 	length, digits := int(t.Typmod-4), fractionDigits(t)
 	if digits < 0 {
 		digits = 6
 	}
 	switch {
 	case t.OID == types.BooleanOID:
-		return &ColumnType{Name: "tinyint", Length: 1}
+		return &declaration.Type{Name: "tinyint", Length: 1}
 	case t.OID == types.NumericOID && length >= 0:
-		return &ColumnType{Name: "decimal", Length: length >> 16, Scale: length & 0xffff}
+		return &declaration.Type{Name: "decimal", Length: length >> 16, Scale: length & 0xffff}
 	case t.OID == types.VarcharOID && length > 0:
-		return &ColumnType{Name: "varchar", Length: length}
+		return &declaration.Type{Name: "varchar", Length: length}
 	case t.OID == types.BPCharOID && length > 0:
-		return &ColumnType{Name: "char", Length: length}
+		return &declaration.Type{Name: "char", Length: length}
 	case t.OID == types.BitOID && t.Typmod <= 64:
-		return &ColumnType{Name: "bit", Length: int(max(t.Typmod, 1))}
+		return &declaration.Type{Name: "bit", Length: int(max(t.Typmod, 1))}
 	case ClassOf(t) == Datetime:
-		return &ColumnType{Name: "datetime", Scale: digits}
+		return &declaration.Type{Name: "datetime", Scale: digits}
 	case ClassOf(t) == Time:
-		return &ColumnType{Name: "time", Scale: digits}
+		return &declaration.Type{Name: "time", Scale: digits}
 	}
 	name := map[types.OID]string{
 		types.Int2OID: "smallint", types.Int4OID: "int", types.Int8OID: "bigint", types.NumericOID: "decimal",
@@ -120,11 +118,11 @@ func ColumnTypeOf(t *types.T) *ColumnType {
 	if name == "" {
 		return nil
 	}
-	return &ColumnType{Name: name}
+	return &declaration.Type{Name: name}
 }
 
-// String formats the type as SHOW COLUMNS does.
-func (t *ColumnType) String() string {
+// Format formats a type as SHOW COLUMNS does.
+func Format(t *declaration.Type) string {
 	s := t.Name
 	switch _, integer := integerBits[s]; {
 	case len(t.Members) > 0:
@@ -134,7 +132,7 @@ func (t *ColumnType) String() string {
 		}
 		s += "(" + strings.Join(members, ",") + ")"
 	case integer && (s != "tinyint" || t.Length != 1):
-	case t.Length > 0 && ClassOf(t.Storage()).IsNumber() && !integer:
+	case t.Length > 0 && ClassOf(Storage(t)).IsNumber() && !integer:
 		s += fmt.Sprintf("(%d,%d)", t.Length, t.Scale)
 	case t.Length+t.Scale > 0:
 		s += fmt.Sprintf("(%d)", t.Length+t.Scale)
@@ -157,7 +155,7 @@ func Unquote(s string) string { return unquoting.Replace(s[1 : len(s)-1]) }
 
 // IsNarrower reports whether the MySQL type allows fewer values than the type in which it is stored, so that values
 // need an additional check. For example, TINYINT is stored as int2.
-func (t *ColumnType) IsNarrower() bool {
+func IsNarrower(t *declaration.Type) bool {
 	switch t.Name {
 	case "smallint", "int", "bigint", "decimal":
 		return t.Unsigned
@@ -171,19 +169,19 @@ func (t *ColumnType) IsNarrower() bool {
 
 // Adjusts reports whether Store changes some of the values of the storage type that it accepts. For example, it pads a
 // BINARY and sorts the members of a SET. IsNarrower is true for such a type.
-func (t *ColumnType) Adjusts() bool {
+func Adjusts(t *declaration.Type) bool {
 	isRounded := (t.Name == "float" || t.Name == "double") && t.Length > 0
 	return isRounded || t.Name == "year" || t.Name == "char" || t.Name == "binary" || len(t.Members) > 0
 }
 
 // CanUseAssignmentCast reports whether an ordinary assignment cast from the type from to the storage type can be used
 // in place of Store. That requires the cast to give the same result as Store for every value that the column accepts.
-func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
+func CanUseAssignmentCast(t *declaration.Type, from, storage *types.T) bool {
 	class, to := ClassOf(from), ClassOf(storage)
 	switch {
 	case from.OID == types.BooleanOID || storage.OID == types.BooleanOID:
 		return from.OID == storage.OID
-	case t.Adjusts():
+	case Adjusts(t):
 		return false
 	case to == Decimal && class == Double: // The cast keeps only 15 digits.
 		return false
@@ -195,7 +193,7 @@ func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
 
 // Zero returns the implicit default of a NOT NULL column (section 13.6). It returns NULL for dates, because a zero date
 // is stored only if it is asked for.
-func (t *ColumnType) Zero(storage *types.T) types.Datum {
+func Zero(t *declaration.Type, storage *types.T) types.Datum {
 	switch ClassOf(storage) {
 	case Decimal:
 		return types.Decimal(apd.New(0, int32(-t.Scale)))
@@ -219,8 +217,8 @@ func (t *ColumnType) Zero(storage *types.T) types.Datum {
 
 // Store returns a function that converts a value of type from for storing in the column. A value that does not fit is
 // replaced by the nearest one that does, with a warning, or causes an error; see types.Context.Warn.
-func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc {
-	s := &storing{ColumnType: t, column: column, storage: storage}
+func Store(t *declaration.Type, column string, from, storage *types.T) types.EvalFunc {
+	s := &storing{Type: t, column: column, storage: storage}
 	convert := evaluator([]*types.T{from}, storage, s.convert)
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		if values[0].Null {
@@ -231,8 +229,8 @@ func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc
 }
 
 // StoreStrictly is like Store, but a value that does not fit is an error in every statement.
-func (t *ColumnType) StoreStrictly(column string, from, storage *types.T) types.EvalFunc {
-	store := t.Store(column, from, storage)
+func StoreStrictly(t *declaration.Type, column string, from, storage *types.T) types.EvalFunc {
+	store := Store(t, column, from, storage)
 	isText := ClassOf(from) == String
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		switch s := values[0].S; {
@@ -247,14 +245,14 @@ func (t *ColumnType) StoreStrictly(column string, from, storage *types.T) types.
 
 // Check returns a function that validates a value that is about to be stored. It returns true, or the error that Store
 // would raise. A value that Store would change, as a trigger can supply it, is an error too.
-func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
-	store := t.StoreStrictly(column, storage, storage)
-	isExact := t.Adjusts() && ClassOf(storage) != Double
+func Check(t *declaration.Type, column string, storage *types.T) types.EvalFunc {
+	store := StoreStrictly(t, column, storage, storage)
+	isExact := Adjusts(t) && ClassOf(storage) != Double
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		stored, err := store(ctx, values)
 		if given := values[0]; err == nil && isExact && !given.Null && (stored.S != given.S || stored.I != given.I) {
 			err = Error(1265, pgerror.InvalidTextRepresentation, "Data truncated for column '%s'", column).
-				WithHint("The type %s needs the value %q.", t, storage.Text(ctx, stored))
+				WithHint("The type %s needs the value %q.", Format(t), storage.Text(ctx, stored))
 		}
 		return types.Bool(true), err
 	}
@@ -262,7 +260,7 @@ func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
 
 // storing converts values for one column.
 type storing struct {
-	*ColumnType
+	*declaration.Type
 	column  string
 	storage *types.T
 }
@@ -281,8 +279,8 @@ func (s *storing) tooLong(c *call) {
 
 func (s *storing) convert(c *call) types.Datum {
 	class := ClassOf(s.storage)
-	if from := DeclaredType(c.types[0]); from.HasMembers() && (class.IsNumber() || class == Bits) {
-		number, _ := from.numberOf(c, c.types[0], c.text(0))
+	if from := c.types[0].Dialect; from.HasMembers() && (class.IsNumber() || class == Bits) {
+		number, _ := numberOf(from, c, c.types[0], c.text(0))
 		c.values, c.types = []types.Datum{types.Int(int64(number))}, []*types.T{types.Int8}
 	}
 	switch {
@@ -367,7 +365,7 @@ func (s *storing) year(c *call) types.Datum {
 // storedInteger and the following functions convert the value of a default or a generated column as Store does. Stored
 // SQL can call only functions that have a name.
 func storedInteger(c *call) types.Datum {
-	return types.Decimal((&storing{ColumnType: &ColumnType{Name: "integer"}, column: "integer"}).whole(c))
+	return types.Decimal((&storing{Type: &declaration.Type{Name: "integer"}, column: "integer"}).whole(c))
 }
 
 func storedYear(c *call) types.Datum { return (&storing{column: "year"}).year(c) }
@@ -499,7 +497,7 @@ func (s *storing) temporal(c *call) types.Datum {
 
 // withoutYear makes the value being stored a plain number if it is a YEAR, so that 0000 is stored in a string as '0'.
 func withoutYear(c *call) *call {
-	if DeclaredType(c.types[0]).IsYear() {
+	if c.types[0].Dialect.IsYear() {
 		c.types = []*types.T{types.Int8}
 	}
 	return c
@@ -537,7 +535,7 @@ func (s *storing) string(c *call) types.Datum {
 func (s *storing) members(c *call) types.Datum {
 	number, known := uint64(0), false
 	if !c.class(0).IsNumber() {
-		number, known = s.numberOf(c, s.storage, c.text(0))
+		number, known = numberOf(s.Type, c, s.storage, c.text(0))
 	}
 	if digits, whole := numberPrefix(c.text(0), true); !known && whole {
 		number, _ = strconv.ParseUint(digits, 10, 64)
@@ -558,7 +556,7 @@ func (s *storing) members(c *call) types.Datum {
 
 // numberOf returns the one-based index of an ENUM member, or the bit mask of a SET value. known is false if a name is
 // not a member.
-func (t *ColumnType) numberOf(c *call, storage *types.T, names string) (number uint64, known bool) {
+func numberOf(t *declaration.Type, c *call, storage *types.T, names string) (number uint64, known bool) {
 	place := func(name string) int {
 		if i := slices.Index(t.Members, name); i >= 0 {
 			return i
@@ -597,11 +595,11 @@ func memberNumber(c *call) types.Datum {
 		return c.fail(
 			pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is not an ENUM or SET", c.types[0].SQLName))
 	}
-	t := &ColumnType{Name: c.text(1)}
+	t := &declaration.Type{Name: c.text(1)}
 	for _, member := range c.values[2:] {
 		t.Members = append(t.Members, member.S)
 	}
-	number, _ := t.numberOf(c, c.types[0], c.text(0))
+	number, _ := numberOf(t, c, c.types[0], c.text(0))
 	return types.Int(int64(number))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // conversions implement CAST, and the implicit conversions that the binder inserts (sections 14.3 and 14.10).
@@ -37,8 +38,8 @@ var conversions = []function{
 
 // BigintUnsigned is the type of arithmetic on unsigned integers, and Unsigned is its storage type.
 var (
-	BigintUnsigned = &ColumnType{Name: "bigint", Unsigned: true}
-	Unsigned       = BigintUnsigned.Mark(DecimalOf(20, 0))
+	BigintUnsigned = &declaration.Type{Name: "bigint", Unsigned: true}
+	Unsigned       = DecimalOf(20, 0).WithDialect(BigintUnsigned)
 )
 
 var anUnsigned = always(Unsigned)
@@ -66,7 +67,7 @@ func (c *call) text(i int) string {
 		}
 		return d.S
 	case Integer:
-		if d.I == 0 && DeclaredType(t).IsYear() {
+		if d.I == 0 && t.Dialect.IsYear() {
 			return "0000"
 		}
 		return strconv.FormatInt(d.I, 10)

@@ -1,52 +1,28 @@
 package mysqltypes
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
-
-// Declaration holds the attributes of a MySQL column definition that its storage type does not capture.
-type Declaration struct {
-	// Type has an empty name if the storage type describes the column fully.
-	Type ColumnType `json:"type"`
-	// Spelling is the column's name in its original case.
-	Spelling string `json:"spelling,omitempty"`
-	// Default and Generated are the expressions as written, for SHOW. A literal default is its quoted value.
-	Default   string `json:"default,omitempty"`
-	Generated string `json:"generated,omitempty"`
-	// OnUpdate is ON UPDATE CURRENT_TIMESTAMP: the column gets the statement's time when another column of its row
-	// changes.
-	OnUpdate bool `json:"onUpdate,omitempty"`
-}
-
-// DeclarationOption is the column option that has a Declaration as JSON, so that pg_dump keeps it.
-const DeclarationOption = "mysql"
-
-// Option returns the declaration as an element of pg_attribute.attoptions, which pg_dump copies without quoting it.
-func (d *Declaration) Option() string {
-	text, _ := json.Marshal(d) // It has only strings, integers and Booleans.
-	literal := "'" + strings.ReplaceAll(string(text), "'", "''") + "'"
-	if strings.Contains(literal, `\`) { // The meaning must not depend on standard_conforming_strings.
-		literal = "E" + strings.ReplaceAll(literal, `\`, `\\`)
-	}
-	return DeclarationOption + "=" + literal
-}
 
 // DeclaredFunction converts a parameter or the result of a stored function to its declared type. Its arguments are the
 // value and a literal with a ColumnType as JSON.
 const DeclaredFunction = Prefix + "declared"
 
-// ParseDeclaration reads the value of DeclarationOption for a column that is stored in the given type. Errors are
-// 22023, and those of Validate.
-func ParseDeclaration(text, column string, storage *types.T) (*Declaration, error) {
-	d := &Declaration{}
+// ParseDeclaration reads the value of catalog.DialectParameter for a column that is stored in the given type. Errors
+// are 22023, and those of Validate.
+func ParseDeclaration(text, column string, storage *types.T) (*declaration.Column, error) {
+	d := &declaration.Column{}
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for option %q of column %q",
-		DeclarationOption, column)
+		catalog.DialectParameter, column)
 	if err := json.Unmarshal([]byte(text), d); err != nil || len(d.Default) == 1 {
 		return nil, invalid
 	}
@@ -56,21 +32,21 @@ func ParseDeclaration(text, column string, storage *types.T) (*Declaration, erro
 	if d.Type.Name == "" && !d.Type.HasMembers() {
 		return d, nil
 	}
-	if err := d.Type.Validate(column); err != nil {
+	if err := Validate(&d.Type, column); err != nil {
 		return nil, err
 	}
-	wanted := d.Type.Storage()
+	wanted := Storage(&d.Type)
 	if wanted.OID != storage.DeclaredOID() || wanted.Typmod != storage.Typmod {
-		return nil, invalid.WithDetail("The type %s is stored as %s.", &d.Type, wanted)
+		return nil, invalid.WithDetail("The type %s is stored as %s.", Format(&d.Type), wanted)
 	}
 	return d, nil
 }
 
 // Describes reports whether t can be the declared type of a query's column. That need not have the type of Storage,
 // because an unsigned result may be computed in a narrower one.
-func (t *ColumnType) Describes(column *types.T) bool {
+func Describes(t *declaration.Type, column *types.T) bool {
 	class := ClassOf(column)
-	return class == ClassOf(t.Storage()) || (t.IsUnsignedInteger() && class <= Decimal)
+	return class == ClassOf(Storage(t)) || (t.IsUnsignedInteger() && class <= Decimal)
 }
 
 // maxLengths is the largest length or precision that each type accepts.
@@ -80,13 +56,13 @@ var maxLengths = map[string]int{
 }
 
 // Validate fails with 42611 if the name, length, scale or members of a type are invalid.
-func (t *ColumnType) Validate(column string) error {
+func Validate(t *declaration.Type, column string) error {
 	wrong := func(number int, what string) error {
 		return Error(number, pgerror.InvalidColumnDefinition, "%s for %s", what, strings.TrimSpace(t.Name+" "+column))
 	}
 	temporal, enumerated := strings.Contains(t.Name, "time"), t.Name == "enum" || t.Name == "set"
 	switch most, bounded := maxLengths[t.Name]; {
-	case t.Storage() == types.Text && !enumerated && largeBytes[t.Name] == 0, enumerated != t.HasMembers(),
+	case Storage(t) == types.Text && !enumerated && largeBytes[t.Name] == 0, enumerated != t.HasMembers(),
 		strings.Contains(strings.Join(t.Members, ""), "\x00"):
 		return wrong(1064, "An invalid definition")
 	case temporal && t.Scale > 6, t.Name == "decimal" && t.Length > most:
@@ -107,38 +83,16 @@ func (t *ColumnType) Validate(column string) error {
 	return nil
 }
 
-// HasMembers reports whether t, which may be nil, is an ENUM or a SET.
-func (t *ColumnType) HasMembers() bool { return t != nil && len(t.Members) > 0 }
+// BinaryCharset is the value of catalog.CollationParameter for a table whose strings are binary. Its other values are
+// results of SubstituteCollation.
+const BinaryCharset = "binary"
 
-// IsUnsignedInteger reports whether t, which may be nil, is an integer type with UNSIGNED.
-func (t *ColumnType) IsUnsignedInteger() bool {
-	return t != nil && t.Unsigned && integerBits[t.Name] > 0
+// DefaultCollation returns the value of a table's catalog.CollationParameter, or else MySQL's default. Tables of
+// PostgreSQL's dialect and of release 0.1.0 have none.
+func DefaultCollation(t *catalog.Table) (name string, isRecorded bool) {
+	name, isRecorded = t.Parameter(catalog.CollationParameter)
+	return cmp.Or(name, InsensitiveCollation), isRecorded
 }
-
-// IsYear reports whether t, which may be nil, is YEAR.
-func (t *ColumnType) IsYear() bool { return t != nil && t.Name == "year" }
-
-// Mark returns the storage type of a value that has the type t, which may be nil. The result carries t if expressions
-// treat it differently than the storage type.
-func (t *ColumnType) Mark(storage *types.T) *types.T {
-	if t.HasMembers() || t.IsUnsignedInteger() || t.IsYear() {
-		return storage.WithDialect(t)
-	}
-	return storage.WithDialect(nil)
-}
-
-// DeclaredType returns the type that Mark has attached to a storage type, or nil.
-func DeclaredType(storage *types.T) *ColumnType {
-	t, _ := storage.Dialect.(*ColumnType)
-	return t
-}
-
-// CollationParameter is the storage parameter with the default collation of a table. Its value is a result of
-// SubstituteCollation, or BinaryCharset if the table's strings are binary.
-const (
-	CollationParameter = "mysql_collation"
-	BinaryCharset      = "binary"
-)
 
 // The collations that substitute for all of MySQL's.
 const (
@@ -185,37 +139,10 @@ func CollationOf(t *types.T) string {
 // blob for text. It returns any other name unchanged.
 var BinaryName = strings.NewReplacer("char", "binary", "text", "blob").Replace
 
-// ViewSource is a CREATE VIEW statement, and what it has meant.
-type ViewSource struct {
-	// Text is empty if only Reads is known, as for a view of PostgreSQL's dialect.
-	Text string `json:"text"`
-	Mode Mode   `json:"mode,omitempty"`
-	// Columns are the names of the query's own columns, to which a * has been expanded.
-	Columns []string `json:"columns"`
-	// Reads has the names that the view used when it was last orphaned.
-	Reads []Read `json:"reads,omitempty"`
-}
-
-// Read is a relation or one of its columns, with the Meaning of that column's type. For anything else, such as a
-// function, it has only the OID in Object.
-type Read struct {
-	Schema   string `json:"schema"`
-	Relation string `json:"relation"`
-	Column   string `json:"column,omitempty"`
-	Meaning  string `json:"meaning,omitempty"`
-	Object   uint32 `json:"object,omitempty"`
-}
-
-// HasSameNames reports whether two reads differ at most in their meaning.
-func (r Read) HasSameNames(other Read) bool {
-	other.Meaning = r.Meaning
-	return r == other
-}
-
 // Meaning returns equal texts for two types if the same conversions suit both, as for two lengths of VARCHAR, or two
 // lists of members.
 func Meaning(t *types.T) string {
-	class, declared := ClassOf(t), DeclaredType(t)
+	class, declared := ClassOf(t), t.Dialect
 	scale, _ := ScaleOf(t)
 	if class.IsTemporal() {
 		scale = fractionDigits(t)

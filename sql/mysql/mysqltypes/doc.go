@@ -5,7 +5,7 @@
 // The package adds no types. Each MySQL type is stored as a type of sql/types, which is all that the executor and
 // PostgreSQL-mode sessions see:
 //
-//	ColumnType ── Storage ─→ *types.T ── ClassOf ─→ Class ─→ ComparedAs, CommonClass, Converter
+//	declaration.Type ── Storage ─→ *types.T ── ClassOf ─→ Class ─→ ComparedAs, CommonClass, Converter
 //
 // Functions are registered in sql/types with Prefix before their names, so the planner, stored views and defaults, and
 // PostgreSQL-mode sessions treat them like any other function. They accept arguments of any type and convert them

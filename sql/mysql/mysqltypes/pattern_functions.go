@@ -67,9 +67,12 @@ func (in characters) like(c *call, s, pattern, escape string) bool {
 	return strings.Trim(pattern, "%") == ""
 }
 
-// LikeBounds returns bounds such that low ≤ s < high for every string s that matches a pattern, both bytewise and in
-// types.Insensitive. It returns false if the pattern has no usable prefix.
-func LikeBounds(pattern string) (low, high string, ok bool) {
+// likeBounds implements types.Overload.MatchBounds for LIKE, which may ignore case.
+func likeBounds(text, patternType *types.T, pattern string) (low, high string, ok bool) {
+	hasOtherOrder := text.Collation.IsLinguistic() && text.Collation != types.Insensitive
+	if ClassOf(patternType) != String || patternType.ExplicitCollation || hasOtherOrder {
+		return "", "", false
+	}
 	for i := 0; i < len(pattern) && pattern[i] >= ' ' && pattern[i] <= '~' &&
 		!strings.ContainsRune(`%_\`, rune(pattern[i])); i++ {
 		// The upper bound is the prefix with its last character incremented. That is only valid for a-y, A-Y and 0-8,

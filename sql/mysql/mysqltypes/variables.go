@@ -8,7 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Mode holds the sql_mode flags that affect Cairn (section 7.1.11). The zero value is MySQL 8's default.
+// Mode holds the sql_mode flags that affect Cairn (section 7.1.11). The zero value is MySQL 8's default. Views store
+// it, so the flags must keep their values.
 type Mode uint16
 
 // The sql_mode flags.

@@ -3,7 +3,6 @@ package bind
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -244,10 +243,9 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 		}
 	}
 	agg.function, agg.arguments, agg.order = bound, arguments, order
-	if agg.distinct && len(order) > 0 && bound.Routine == nil && bound.Name == mysqltypes.Prefix+"group_concat" {
+	if agg.distinct && len(order) > 0 && bound.Routine == nil && bound.OrderedDistinct != "" {
 		agg.distinct = false
-		agg.function, err = types.ResolveFunction(mysqltypes.Prefix+mysqltypes.DistinctConcatenation,
-			typesOfScalars(arguments), nil, false)
+		agg.function, err = types.ResolveFunction(bound.OrderedDistinct, typesOfScalars(arguments), nil, false)
 		return err
 	}
 	if agg.distinct {

@@ -102,9 +102,8 @@ type binder struct {
 	foldedAwayOperands []plan.Scalar
 	// trace, if not nil, records the binding results that DeparseQuery needs.
 	trace *trace
-	// unconverted holds the arguments of the MySQL-mode calls that are being bound, as they were before MySQL's
-	// implicit conversions. scaleResult derives the scale of a decimal result from them.
-	unconverted map[*parser.Call][]plan.Scalar
+	// loose caches the result of coercions.
+	loose Coercions
 	// targetPositions maps the columns of select lists to their positions. It is passed to the optimizer as
 	// plan.Logical.TargetPositions.
 	targetPositions map[plan.ColumnID]int

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -43,13 +42,10 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if length := b.pathLength(s, e); length != nil {
 		return length, nil
 	}
-	if e.LooseCoercion && len(e.Arguments) == 2 && slices.Equal(e.Names, []string{mysqltypes.DeclaredFunction}) {
-		return b.declaredValue(s, e)
-	}
-	if e.LooseCoercion && mysqltypes.IsCurrentDatabase(e.Names[len(e.Names)-1]) {
-		home, err := b.homeSchema()
-		if home != "" || err != nil {
-			return &plan.Constant{Value: types.String(home), T: mysqltypes.Text}, err
+	if e.LooseCoercion {
+		argument := func(a parser.Expression) (plan.Scalar, error) { return b.scalar(s, a) }
+		if x, err := b.coercions().SpecialForm(e, argument); x != nil || err != nil {
+			return x, err
 		}
 	}
 	e, err := b.withoutVoidParameters(s, e)
@@ -62,9 +58,6 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	x, err := b.anyCall(s, e)
 	if err != nil {
 		return nil, err
-	}
-	if !e.LooseCoercion {
-		return b.withPresentMembers(x)
 	}
 	return b.callResult(e, x)
 }

@@ -155,7 +155,7 @@ func (b *binder) nullIf(s *scope, written *parser.NullIf) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.withoutMembers(x)
+	return b.coercions().Computed(x)
 }
 
 // nullIfOf binds NULLIF(value, right) for operands that are already bound. If the comparison has to convert value, the
@@ -174,8 +174,8 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 	}
 	// In MySQL mode, NULLIF returns its first argument with its original type, not converted for the comparison. That
 	// needs a CASE.
-	if e.LooseCoercion && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
-		if value, err = b.caseInsensitive(value); err != nil {
+	if e.LooseCoercion && !IsTypeless(value) && c.Arguments[0].Type() != value.Type() {
+		if value, err = b.coercions().Literal(value); err != nil {
 			return nil, err
 		}
 		null := plan.When{Condition: b.fold(c), Result: &plan.Constant{Value: types.DNull, T: value.Type()}}
@@ -334,7 +334,7 @@ func (b *binder) inValues(
 ) (_ plan.Scalar, err error) {
 	alike := true
 	if e.LooseCoercion {
-		lefts, converted, err := b.coerceComparisons(slices.Repeat([]plan.Scalar{left}, len(items)), items)
+		lefts, converted, err := b.coerceComparisons(left, items)
 		if err != nil {
 			return nil, err
 		}

@@ -278,7 +278,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 		// MySQL converts the values of the recursive term to the types of the non-recursive term, so widen those types,
 		// for example from integer to bigint.
 		if union.LooseCoercion {
-			ts[i] = widenedType(b.valueOfColumn(&left.columns[i]))
+			ts[i] = b.coercions().RecursiveType(b.valueOfColumn(&left.columns[i]))
 		}
 	}
 	if err := cmp.Or(b.convertColumns(left, ts), b.traceWidening(union, ts)); err != nil {

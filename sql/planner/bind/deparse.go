@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -257,7 +256,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.text(after)
 	case *plan.Variable:
 		if d.trace != nil && slices.Contains(d.trace.anyValues, x) {
-			d.text("pg_catalog." + mysqltypes.Prefix + "any_value(")
+			d.text("pg_catalog." + dialect().Rules().AnyValue + "(")
 			defer d.text(")")
 		}
 		reference := ""

@@ -54,7 +54,5 @@
 //	copy_from.go                          COPY FROM
 //	hierarchy.go                          writes to partitions and inheriting tables
 //
-// The deparser is in deparse*.go. dialect.go lists the rules for statements that differ in MySQL's dialect, and
-// mysql_*.go implement them. MySQL's coercions apply to the syntax nodes that have LooseCoercion set, and are reached
-// through coerceComparison, arithmetic, alternatives, callArguments and store.
+// The deparser is in deparse*.go. dialect.go has the interface through which another dialect takes part.
 package bind

@@ -230,7 +230,7 @@ func (b *binder) joinUsing(
 			return nil, nil, err
 		}
 		on = append(on, equal)
-		lc, rc, t := a.list[0], a.list[1], a.t
+		lc, rc, t := a.List[0], a.List[1], a.Type
 		if l.Type().Domain != r.Type().Domain { // In PostgreSQL, a column of a domain has no modifier.
 			t = t.WithTypmod(-1)
 		}

@@ -41,7 +41,7 @@ func (q *selectBinder) bindGroups() error {
 		}
 		lists = append(lists, [][]int{set})
 	}
-	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.rules().ungroupedHaving || len(q.s.aggregates) > 0 ||
+	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.rules().UngroupedHaving || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
 	// In MySQL's dialect, HAVING in a query without grouping or aggregates is an ordinary filter, so merge it into
 	// WHERE.
@@ -366,7 +366,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				node.GroupingSets[i] = append(set, v.ID)
 			}
 		case failure != nil:
-		case varies || q.rules().looseGrouping && (q.e.AnyValues || determined().Has(v.ID)):
+		case varies || q.rules().LooseGrouping && (q.e.AnyValues || determined().Has(v.ID)):
 			x, failure = q.anyValue(node, v)
 			return cmp.Or(x, plan.Scalar(v))
 		default:
@@ -499,7 +499,7 @@ func operationsInSubqueries(s plan.Scalar) map[plan.Scalar]bool {
 // coalesce(0, x) … GROUP BY y, which PostgreSQL rejects. It cannot match whole expressions against the grouping keys
 // any more, so it accepts every column that occurs anywhere in a key.
 func (q *selectBinder) checkDiscarded(dependent []*relation) error {
-	if q.rules().looseGrouping || len(q.discardedAbove) == 0 {
+	if q.rules().LooseGrouping || len(q.discardedAbove) == 0 {
 		return nil
 	}
 	grouped := plan.ColumnsOf(slices.Concat(q.groups, q.discardedInKeys)...)

@@ -155,7 +155,7 @@ func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	case n > len(x.columns):
 		err := b.fail(at(len(x.columns)), pgerror.Syntax, "INSERT has more expressions than target columns")
 		return err
-	case n < len(x.columns) && x.rules().fullRows && (n > 0 || len(x.e.Columns) > 0):
+	case n < len(x.columns) && x.rules().FullRows && (n > 0 || len(x.e.Columns) > 0):
 		return b.fail(parser.NoPosition, pgerror.Syntax, "INSERT has more target columns than expressions")
 	case n < len(x.columns) && len(x.e.Columns) > 0:
 		return b.fail(x.e.Columns[n].Position, pgerror.Syntax, "INSERT has more target columns than expressions")
@@ -278,13 +278,13 @@ func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 	case c.State != catalog.Public && c.State != catalog.WriteOnly:
 		return null, nil
 	case x.usesAutoIncrement(c):
-		return x.b.autoIncrement(c, null)
+		return x.b.coercions().AutoIncrement(c, null)
 	}
 	return x.defaultValue(c)
 }
 
 func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
-	if !x.rules().tableDefaults {
+	if !x.rules().TableDefaults {
 		text, err := x.view.defaultFor(x.b, c)
 		if err != nil {
 			return nil, err
@@ -302,7 +302,7 @@ func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	case c.Default != "" || c.Type.HasDomain():
 	case x.e.IgnoreErrors:
 		return x.b.store(x.storeMode(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
-	case x.rules().requiredColumns && c.NotNull:
+	case x.rules().RequiredColumns && c.NotNull:
 		return nil, errNoDefault(c)
 	}
 	return x.b.defaultValue(x.table, c)
@@ -414,11 +414,11 @@ func identityValue(c *catalog.Column) plan.Scalar {
 		n, err := ctx.Session().NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
 		return types.Int(n), err
 	}
-	return plan.DeclaredCall(sequenceFunction("nextval"), []plan.Scalar{sequence}, next)
+	return plan.DeclaredCall(SequenceFunction("nextval"), []plan.Scalar{sequence}, next)
 }
 
-// sequenceFunction declares an internal function that advances a sequence.
-func sequenceFunction(name string) types.Overload {
+// SequenceFunction declares an internal function that advances a sequence.
+func SequenceFunction(name string) types.Overload {
 	f := retrySafeFunction(name, types.Int8)
 	f.Meaning = types.NextValue
 	return f
@@ -503,7 +503,7 @@ func (x *insertBinder) completeRow() error {
 	for _, c := range stored {
 		id, ok := given[c.ID]
 		if ok && x.usesAutoIncrement(c) {
-			v, err := b.autoIncrement(c, b.Variable(id))
+			v, err := b.coercions().AutoIncrement(c, b.Variable(id))
 			if err != nil {
 				return err
 			}
@@ -530,7 +530,7 @@ func (x *insertBinder) completeRow() error {
 		}
 		x.row = append(x.row, plan.TableColumn{ID: id, Column: c.ID})
 	}
-	if values != nil && len(values.Rows) == 1 && !x.rules().writtenOrder {
+	if values != nil && len(values.Rows) == 1 && !x.rules().WrittenOrder {
 		x.inColumnOrder(values)
 	}
 	x.node = p.Finish()

@@ -57,7 +57,7 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	}
 	existing.schema = schema
 	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
-	assigned, err := x.view.assignments(b, e.Set, plan.TagInsert, x.rules().tableDefaults)
+	assigned, err := x.view.assignments(b, e.Set, plan.TagInsert, x.rules().TableDefaults)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -113,7 +112,7 @@ func (b *binder) tryInlining(
 	b.nesting.subqueries++
 	q, err := b.query((&scope{clause: clauseSelect}).nested(), e, queryOptions{})
 	if err == nil && bodyRulesOf(f).storesResult {
-		err = b.storeColumns(q, []*types.T{storedResult(bound.Return)})
+		err = b.storeColumns(q, []*types.T{b.coercions().ReturnType(bound.Return)})
 	} else if err == nil {
 		spread, err = b.returnColumns(f, bound.Return, q)
 	}
@@ -129,14 +128,6 @@ func (b *binder) tryInlining(
 		err = nil // The body is at fault, and not the catalog or the statement's resources.
 	}
 	return nil, false, err
-}
-
-// storedResult returns the type of a result in MySQL's dialect, where a string ignores case.
-func storedResult(t *types.T) *types.T {
-	if t.IsCollatable() {
-		return t.CollatedAs(mysqltypes.Text)
-	}
-	return t
 }
 
 // returnColumns converts the columns of a function's query to its result type. See ResultTypes.

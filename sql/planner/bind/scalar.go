@@ -132,7 +132,7 @@ func (b *binder) coalesce(s *scope, e *parser.Coalesce) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.chosen(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
+	return a.Finish(b.fold(&plan.Coalesce{Arguments: a.List, T: a.Type}))
 }
 
 func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
@@ -148,11 +148,11 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !hasOrder(a.t) {
+	if !hasOrder(a.Type) {
 		return nil, pgerror.Newf(pgerror.UndefinedFunction,
-			"could not identify a comparison function for type %s", a.t.String())
+			"could not identify a comparison function for type %s", a.Type.String())
 	}
-	out := &plan.Extremum{Arguments: a.list, Least: e.Least, T: a.t}
+	out := &plan.Extremum{Arguments: a.List, Least: e.Least, T: a.Type}
 	if !e.LooseCoercion {
 		return out, nil
 	}
@@ -160,7 +160,7 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.chosen(a, strict)
+	return a.Finish(strict)
 }
 
 // scalars binds a list of expressions, and also returns their positions.
@@ -253,7 +253,7 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 			return nil, err
 		}
 		if e.LooseCoercion {
-			return b.arithmetic(e.Operator, nil, right, e.Position)
+			return b.coercions().Arithmetic(e.Operator, nil, right, e)
 		}
 		call, err := b.operatorIn(e.Schema, e.Operator, nil, right, e.Position, leftmost(e.Right))
 		if err != nil {
@@ -281,11 +281,7 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
 	if e.LooseCoercion && strings.Contains("+-*/", operator) {
-		result, err := b.arithmetic(operator, left, right, e.Position)
-		if err != nil || e.Signed {
-			return result, err
-		}
-		return b.declareOperation(operator, result, left, right)
+		return b.coercions().Arithmetic(operator, left, right, e)
 	}
 	left, right, err := b.coerceComparison(e.LooseCoercion, left, right)
 	if err != nil {
@@ -356,7 +352,7 @@ func (b *binder) test(s *scope, e *parser.Test) (plan.Scalar, error) {
 			return nil, err
 		}
 		if e.Kind == parser.IsNonZero {
-			return b.nonZero(x, e.Position)
+			return b.coercions().Condition(x, e.Position)
 		}
 		return b.fold(&plan.IsNull{Argument: x, Negated: e.Not}), nil
 	}
@@ -536,7 +532,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 			return nil, err
 		}
 		if e.LooseCoercion {
-			argument, err = b.caseInsensitive(argument)
+			argument, err = b.coercions().Literal(argument)
 		} else {
 			argument, err = b.textIfUnknown(argument, leftmost(e.Argument))
 		}
@@ -599,16 +595,16 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		return nil, err
 	}
 	for i := range whens {
-		whens[i].Result = a.list[i+1]
+		whens[i].Result = a.List[i+1]
 	}
-	out := &plan.Case{Whens: whens, T: a.t}
+	out := &plan.Case{Whens: whens, T: a.Type}
 	if b.asWritten && !e.LooseCoercion {
 		out.Operand = argument
 	}
 	if e.Else != nil {
-		out.Else = a.list[0]
+		out.Else = a.List[0]
 	}
-	return shared.finish(b.chosen(a, b.fold(out)))
+	return shared.finish(a.Finish(b.fold(out)))
 }
 
 // maxParameters is the highest number of a parameter. Bind can supply only 65,535 values, but EXECUTE can supply more.

@@ -137,9 +137,9 @@ func (q *selectBinder) bindTargets() error {
 		}
 	}
 	q.visible = len(q.targets)
-	for i := 0; q.rules().caseInsensitiveTargets && !q.options.keepUnknown && i < q.visible; i++ {
+	for i := 0; q.rules().LiteralTargets && !q.options.keepUnknown && i < q.visible; i++ {
 		var err error
-		if q.targets[i].value, err = q.b.caseInsensitive(q.targets[i].value); err != nil {
+		if q.targets[i].value, err = q.b.coercions().Literal(q.targets[i].value); err != nil {
 			return err
 		}
 	}
@@ -211,7 +211,7 @@ func (q *selectBinder) bindWhere() error {
 
 func (q *selectBinder) bindHaving() error {
 	// From here on, HAVING, ORDER BY and GROUP BY can all refer to the aliases of the select list.
-	if q.rules().aliasesInClauses {
+	if q.rules().AliasesInClauses {
 		q.s.targets = q.targets[:q.visible:q.visible]
 	}
 	if q.e.Having == nil {
@@ -229,7 +229,7 @@ func (q *selectBinder) bindHaving() error {
 		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).scope == q.s }
 		// In MySQL's dialect, HAVING can name a select-list alias that stands for a window function. Reject that like a
 		// direct call.
-		if err == nil && q.rules().aliasesInClauses && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
+		if err == nil && q.rules().AliasesInClauses && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
 			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
 		}
 		return err
@@ -332,8 +332,8 @@ func (q *selectBinder) bindOrder() error {
 		if err != nil {
 			return err
 		}
-		if q.rules().enumsByPosition {
-			v, err := q.b.memberNumber(q.targets[i].value)
+		if q.rules().OwnSortKeys {
+			v, err := q.b.coercions().MemberNumber(q.targets[i].value)
 			if err != nil {
 				return err
 			}
@@ -397,7 +397,7 @@ func (q *selectBinder) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
 			if k.target >= q.visible &&
-				!(q.rules().looseGrouping && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
+				!(q.rules().LooseGrouping && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
 				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
 					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
@@ -564,7 +564,7 @@ func (q *selectBinder) finish() (*query, error) {
 // keeps all the rows that a function returns for the first row of a group.
 func (q *selectBinder) postponedTargets() (late []bool, setsAreLate bool) {
 	late = make([]bool, len(q.targets))
-	if len(q.order) == 0 || q.e.Distinct || q.rules().eagerTargets || q.b.trace != nil {
+	if len(q.order) == 0 || q.e.Distinct || q.rules().EagerTargets || q.b.trace != nil {
 		return late, false
 	}
 	isKey := func(i int) bool {

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 var setOperatorNames = [...]string{"UNION", "INTERSECT", "EXCEPT"}
@@ -137,7 +137,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		}
 		return nil, b.fail(at, pgerror.Syntax, "each %s query must have the same number of columns", what)
 	}
-	var declared []*mysqltypes.ColumnType
+	var declared []*declaration.Type
 	if e.LooseCoercion {
 		var err error
 		if declared, err = b.convertAlternatives(what, left, right); err != nil {
@@ -166,7 +166,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		}
 		ts[i] = t
 		if declared != nil {
-			ts[i] = declared[i].Mark(t)
+			ts[i] = t.WithDialect(declared[i])
 		}
 	}
 	if err := b.convertColumns(left, ts); err != nil {
@@ -257,7 +257,7 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 			if err != nil {
 				return nil, err
 			}
-			column, t = a.list, a.t
+			column, t = a.List, a.Type
 		}
 		for j := range rows {
 			rows[j][i] = column[j]

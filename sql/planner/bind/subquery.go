@@ -41,7 +41,7 @@ func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 		if len(q.columns) != 1 {
 			return nil, b.fail(e.Position, pgerror.Syntax, "subquery must return only one column")
 		}
-		out.T, out.Name = computedType(b.TypeOf(q.columns[0].id)), q.columns[0].name
+		out.T, out.Name = b.subqueryType(b.TypeOf(q.columns[0].id)), q.columns[0].name
 		if e.Kind == parser.ArraySubquery {
 			if out.T.Domain != 0 && out.T.Elem != nil {
 				return nil, b.unsupported(e.Position, "an array of a domain over an array")

@@ -347,9 +347,9 @@ func (v *targetView) notUpdatableColumn(column string, tag plan.Tag) error {
 }
 
 // assignments translates a SET list to the column names of the table. As in PostgreSQL, DEFAULT means the default of
-// the view's column, unless tableDefaults is set. v may be nil.
+// the view's column, unless TableDefaults is set. v may be nil.
 func (v *targetView) assignments(
-	b *binder, list []parser.Assignment, tag plan.Tag, tableDefaults bool,
+	b *binder, list []parser.Assignment, tag plan.Tag, TableDefaults bool,
 ) ([]parser.Assignment, error) {
 	if v == nil {
 		return list, nil
@@ -366,7 +366,7 @@ func (v *targetView) assignments(
 				return nil, b.unsupported(c.Position, "assignment to an array element or field of a view's column")
 			}
 			out[i].Columns[k].Name = column.Name
-			if tableDefaults {
+			if TableDefaults {
 				continue
 			}
 			if err := b.useViewDefault(&out[i], k, v.view.AsTable().ColumnNamed(c.Name)); err != nil {

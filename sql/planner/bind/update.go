@@ -44,11 +44,11 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		s.clause = clauseUpdate
-		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, updateRules(e).tableDefaults)
+		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, updateRules(e).TableDefaults)
 		if err != nil {
 			return nil, err
 		}
-		set, err := b.assignments(s, t, scan.Columns, assigned, updateRules(e).store)
+		set, err := b.assignments(s, t, scan.Columns, assigned, storeMode{loose: e.MySQLSemantics})
 		if err != nil {
 			return nil, err
 		}

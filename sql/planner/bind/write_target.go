@@ -158,7 +158,7 @@ func (b *binder) orderAndLimit(s *scope, node plan.Node, tail *parser.Tail) (pla
 	for _, o := range tail.OrderBy {
 		v, err := b.orderValue(s, o)
 		if err == nil {
-			v, err = b.caseInsensitive(v)
+			v, err = b.coercions().Literal(v)
 		}
 		if err != nil {
 			return nil, err

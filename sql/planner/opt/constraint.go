@@ -93,8 +93,8 @@ func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 }
 
 func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
-	if isCollatedLike(x) {
-		return collatedLikePrefix(x, own)
+	if len(x.Arguments) == 2 && x.Function.MatchBounds != nil {
+		return matchBounds(x, own)
 	}
 	if len(x.Arguments) != 2 {
 		return nil
@@ -283,4 +283,22 @@ func (o *optimizer) relabel(value plan.Scalar, t *types.T) plan.Scalar {
 		return value
 	}
 	return &plan.Cast{Input: value, Cast: cast, Implicit: true}
+}
+
+// matchBounds is like likePrefix for a call of a function that has MatchBounds.
+func matchBounds(x *plan.Call, own plan.ColumnSet) *constraint {
+	column, isColumn := x.Arguments[0].(*plan.Variable)
+	k, isConstant := x.Arguments[1].(*plan.Constant)
+	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !plan.IsText(column.T) || k.Value.Null {
+		return nil
+	}
+	low, high, ok := x.Function.MatchBounds(column.T, k.T, k.Value.S)
+	if !ok {
+		return nil
+	}
+	t := column.T.WithTypmod(-1)
+	return &constraint{
+		column: column.ID, low: &plan.Bound{Value: &plan.Constant{Value: types.String(low), T: t}, Inclusive: true},
+		high: &plan.Bound{Value: &plan.Constant{Value: types.String(high), T: t}},
+	}
 }

@@ -47,7 +47,6 @@
 //	join_methods.go          hash, merge and nested-loop joins; see also join_lookup.go and join_semi_reduction.go
 //	ordering.go              the sort orders that plans provide
 //	locking.go               where row locks are acquired
-//	mysql.go                 index ranges for MySQL's LIKE
 //
 // Estimates:
 //

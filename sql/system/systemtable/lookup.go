@@ -3,10 +3,8 @@ package systemtable
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -64,8 +62,7 @@ func (s *Scan) Functions() ([]*catalog.Function, error) {
 // that the query may want. A lookup column that is restricted must hold the OIDs or the names of functions.
 func (s *Scan) BuiltInFunctions() (functions []*catalog.Function, _ error) {
 	for _, o := range types.AllFunctions() {
-		// The functions that implement MySQL's dialect have neither OIDs nor declared types.
-		if strings.HasPrefix(o.Name, mysqltypes.Prefix) || !s.wantsFunction(o) {
+		if o.Traits&types.Unlisted != 0 || !s.wantsFunction(o) {
 			continue
 		}
 		f, err := catalog.BuiltInFunction(s.Ctx, s.Resolver, o)

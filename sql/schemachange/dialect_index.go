@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -37,7 +36,7 @@ func (env *Env) skipsIndex(t *catalog.Table, s *parser.CreateIndex) (bool, error
 }
 
 func duplicateKeyName(name string) error {
-	return mysqltypes.Error(1061, pgerror.DuplicateTable, "Duplicate key name '%s'", name)
+	return pgerror.Newf(pgerror.DuplicateTable, "Duplicate key name '%s'", name)
 }
 
 // nameIndexInTable gives an index its table-local name (Label), and derives from that a name that is unique in the
@@ -64,7 +63,7 @@ func (a *alteration) dropKey(ctx context.Context, c *parser.AlterCommand) error 
 			c.Name, t.Name)
 		return nil
 	case ix == nil:
-		return mysqltypes.Error(1091, pgerror.UndefinedObject, "Can't DROP '%s'; check that column/key exists", c.Name)
+		return pgerror.Newf(pgerror.UndefinedObject, "Can't DROP '%s'; check that column/key exists", c.Name)
 	case ix.Constraint:
 		return a.dropConstraint(ctx, &parser.AlterCommand{Name: ix.Name})
 	}
@@ -74,7 +73,7 @@ func (a *alteration) dropKey(ctx context.Context, c *parser.AlterCommand) error 
 func (a *alteration) renameKey(c *parser.AlterCommand) error {
 	ix := a.table.KeyNamed(c.Name)
 	if ix == nil || ix.Primary {
-		return mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+		return pgerror.Newf(pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
 			c.Name, a.table.Name)
 	}
 	if other := a.table.KeyNamed(c.NewName); other != nil && other != ix ||

@@ -3,19 +3,17 @@ package schemachange
 import (
 	"context"
 	"math"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // moveColumn implements FIRST and AFTER.
@@ -127,24 +125,19 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 	if err != nil {
 		return err
 	}
-	from, before, now := column.Type, column.MySQLType(), d.Declared.Type
+	from := column.Type
 	if d.Collation == nil && collation == nil && to.IsCollatable() {
 		to = to.CollatedAs(from)
 	}
 	same := from.Equal(to) && from.CollatesLike(to)
-	if !reflect.DeepEqual(before, &now) {
-		if err := a.refuseStaleMembers(column); err != nil {
-			return err
-		}
+	next := &catalog.Column{Name: column.Name, Type: to, Dialect: d.Declared}
+	change, err := dialect().Redefine(column, next, same || sameStored(from, to), a.expressionsOn(column))
+	if err != nil {
+		return err
 	}
-	if mysqltypes.Meaning(from) != mysqltypes.Meaning(now.Mark(to)) {
-		if err := a.refuseStaleConversions(column); err != nil {
-			return err
-		}
-	}
-	if !same || !reflect.DeepEqual(before, &now) {
+	if !same || change.ChangesType {
 		// Only its owner could restore the view of another role, so that is left alone if it remains right.
-		ofAllRoles := !same || mysqltypes.Meaning(from) != mysqltypes.Meaning(now.Mark(to))
+		ofAllRoles := !same || change.ChangesMeaning
 		if err := a.env.orphanReaders(ctx, ofAllRoles, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
 			return err
 		}
@@ -154,27 +147,11 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 			return err
 		}
 	}
-	if column.Dialect = d.Declared; column.OwnedSequence == 0 {
+	column.Dialect = d.Declared
+	if column.OwnedSequence == 0 {
 		column.Default = ""
 	}
-	if before != nil && len(now.Members) > len(before.Members) {
-		now.Members = now.Members[:len(before.Members)]
-	}
-	var value plan.Scalar
-	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
-		value = &plan.Variable{ID: plan.ColumnID(column.ID), T: from}
-		class := mysqltypes.ClassOf(to)
-		isString := (class == mysqltypes.String || class == mysqltypes.Binary) && !d.Declared.Type.HasMembers()
-		if before.IsYear() && isString { // The year 0 becomes '0000', and not '0'.
-			f, err := types.ResolveFunction(mysqltypes.String.Converter(), []*types.T{before.Mark(from)}, nil, false)
-			if err != nil {
-				return err
-			}
-			value = &plan.Call{Function: f, Arguments: []plan.Scalar{value}}
-		}
-		value = bind.Stored(value, &catalog.Column{Name: column.Name, Type: to, Dialect: d.Declared})
-	}
-	return a.retype(ctx, column, to, value, d.Type)
+	return a.retype(ctx, column, to, change.Value, d.Type)
 }
 
 // setAutoIncrement adds or removes AUTO_INCREMENT on an existing column, by creating or dropping its sequence.
@@ -252,64 +229,26 @@ func (a *alteration) expressionsOn(column *catalog.Column) (all []catalog.Stored
 	return slices.DeleteFunc(all, func(sql catalog.StoredSQL) bool { return !sql.UsesColumn(a.table.ID, column.ID) })
 }
 
-// refuseStaleConversions fails if an expression of the table uses a column whose type gets another meaning, because the
-// stored expression has the conversions for the old one.
-func (a *alteration) refuseStaleConversions(column *catalog.Column) error {
-	if len(a.expressionsOn(column)) == 0 {
-		return nil
-	}
-	return pgerror.Unsupported("this change of the type of a column that a check or an index expression uses").
-		WithHint("Drop that first, and add it again afterwards.")
-}
-
-// refuseStaleMembers fails if an expression of the table uses an ENUM or a SET as a number, whose stored or checked
-// results could change with the members.
-func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
-	for _, sql := range a.expressionsOn(column) {
-		if column.MySQLType().HasMembers() && strings.Contains(string(sql), mysqltypes.MemberNumber) {
-			return pgerror.Unsupported("changing an ENUM or SET that a constraint, index or column uses as a number").
-				WithHint("Drop that first, and add it again afterwards.")
-		}
-	}
-	return nil
-}
-
-// collationOf returns the collation of a column definition, which in MySQL's dialect is by default that of the table.
-// old is the column that the definition replaces, or nil. If the table has no default, the result is nil for a column
-// that was a string already, because keeping its collation is safer than a guess.
+// collationOf returns the collation of a column definition, or nil. old is the column that it replaces, or nil.
 func (c *tableChange) collationOf(d *parser.ColumnDefinition, old *catalog.Column) ([]string, error) {
-	if d.Collation != nil || d.Declared == nil || !d.Declared.Type.Storage().IsCollatable() {
+	if d.Collation != nil || d.Declared == nil {
 		return d.Collation, nil
 	}
-	name, isRecorded := c.table.DefaultCollation()
-	if !isRecorded && old != nil && old.Type.IsCollatable() {
-		return nil, nil
+	name, notice, err := dialect().Collation(c.table, d, old)
+	if notice != "" {
+		c.env.report.notice(pgerror.SuccessfulCompletion, "%s", notice)
 	}
-	if !isRecorded && slices.ContainsFunc(c.table.VisibleColumns(), isCaseSensitive) {
-		c.env.report.notice(pgerror.SuccessfulCompletion,
-			"table %q has no default collation, so column %q ignores case; ALTER TABLE … COLLATE sets one",
-			c.table.Name, d.Name)
-	}
-	if own := d.Declared.Type.Name; name == mysqltypes.BinaryCharset && mysqltypes.BinaryName(own) != own {
-		return nil, pgerror.Unsupported("a new string without a character set in a table with CHARSET=binary").
-			WithHint("Write %s instead of %s, or add CHARACTER SET utf8mb4.", mysqltypes.BinaryName(own), own)
-	}
-	substitute, err := mysqltypes.SubstituteCollation(name)
-	return mysqltypes.CollationInCatalog(substitute), err
-}
-
-func isCaseSensitive(c *catalog.Column) bool {
-	return c.Type.IsCollatable() && mysqltypes.CollationOf(c.Type) != mysqltypes.InsensitiveCollation
+	return name, err
 }
 
 // declarationOf returns the attributes that a view or a new table keeps of a query's column: the letter case of its
 // label, and its type in MySQL's dialect. It returns nil if there are none.
-func declarationOf(name string, c plan.ResultColumn) *mysqltypes.Declaration {
-	var d mysqltypes.Declaration
+func declarationOf(name string, c plan.ResultColumn) *declaration.Column {
+	var d declaration.Column
 	if c.Label != name && strings.EqualFold(c.Label, name) {
 		d.Spelling = c.Label
 	}
-	switch declared := mysqltypes.DeclaredType(c.Type); {
+	switch declared := c.Type.Dialect; {
 	case c.Original == nil:
 	case c.Original.Column != nil && c.Original.Column.Dialect != nil:
 		d.Type = c.Original.Column.Dialect.Type
@@ -326,7 +265,7 @@ func declarationOf(name string, c plan.ResultColumn) *mysqltypes.Declaration {
 func (c *tableChange) keepAttributes(ctx context.Context, column *catalog.Column, from plan.ResultColumn) error {
 	d := declarationOf(column.Name, from)
 	if d != nil && d.Type.Name != "" { // An unsigned result is computed in a narrower type than it is stored in.
-		column.Type = d.Type.Storage().CollatedAs(column.Type)
+		column.Type = dialect().StorageType(&d.Type).CollatedAs(column.Type)
 		column.StoredType = catalog.StoredTypeOf(column.Type)
 	}
 	column.Declare(d)
@@ -340,7 +279,7 @@ func (c *tableChange) keepAttributes(ctx context.Context, column *catalog.Column
 	}
 	switch {
 	case isAutoIncrement(old) && old.Dialect.Type.Name != "":
-		column.Default, d.Default = bind.StoreConstant(column.Type, d.Type.Zero(column.Type)), "'0'"
+		column.Default, d.Default = bind.StoreConstant(column.Type, dialect().ImplicitDefault(column)), "'0'"
 	case old.Sequence() == 0 && old.Default != "":
 		column.Default = old.Default
 		return c.addAuthorsOf(ctx, from.Original.Table)
@@ -353,7 +292,7 @@ func declares(c *parser.AlterCommand) bool {
 	return c.Kind == parser.SetColumnOptions && slices.ContainsFunc(c.Options, isDeclaration)
 }
 
-func isDeclaration(o parser.Option) bool { return o.Name == mysqltypes.DeclarationOption }
+func isDeclaration(o parser.Option) bool { return o.Name == catalog.DialectParameter }
 
 // declareColumn runs a subcommand for which declares is true. The table must be empty, because its values might not
 // fit.
@@ -366,7 +305,7 @@ func (a *alteration) declareColumn(ctx context.Context, c *parser.AlterCommand) 
 		return cannotPerform(c, a.table)
 	}
 	text := c.Options[slices.IndexFunc(c.Options, isDeclaration)].Value
-	d, err := mysqltypes.ParseDeclaration(text, c.Name, column.Type)
+	d, err := dialect().RestoreColumn(column, text)
 	if err != nil {
 		return err
 	}
@@ -377,7 +316,7 @@ func (a *alteration) declareColumn(ctx context.Context, c *parser.AlterCommand) 
 	if hasRows || len(a.table.Children) > 0 {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"option %q can be set only while table %q has neither rows nor children",
-			mysqltypes.DeclarationOption, a.table.Name).WithHint("Use ALTER TABLE … MODIFY in MySQL's dialect.")
+			catalog.DialectParameter, a.table.Name).WithHint("Use ALTER TABLE … MODIFY in MySQL's dialect.")
 	}
 	column.Declare(d)
 	others := *c
@@ -391,12 +330,12 @@ func isAutoIncrement(c *catalog.Column) bool { return c.Dialect != nil && c.Owne
 // hasImplicitDefault reports whether existing rows get the zero value of a new NOT NULL column that has no default, as
 // they do in MySQL. PostgreSQL rejects such a column unless the table is empty.
 func hasImplicitDefault(c *catalog.Column) bool {
-	return c.Dialect != nil && c.NotNull && !c.Dialect.Type.Zero(c.Type).Null
+	return c.Dialect != nil && c.NotNull && !dialect().ImplicitDefault(c).Null
 }
 
 // implicitDefault returns the zero value of a column, encoded for catalog.Column.Missing.
 func implicitDefault(c *catalog.Column) []byte {
-	return missingValue(c.Type, c.Dialect.Type.Zero(c.Type))
+	return missingValue(c.Type, dialect().ImplicitDefault(c))
 }
 
 // setDialectDefault updates the MySQL text of a column's default after SET DEFAULT or DROP DEFAULT. d holds the new
@@ -419,5 +358,5 @@ func convertedDefault(column *catalog.Column, c *parser.AlterCommand) parser.Exp
 	if c.Column == nil || isLiteral || column.Dialect == nil || column.Dialect.Type.Name == "" {
 		return c.Default
 	}
-	return mysqlparser.Converted(c.Default, &column.Dialect.Type)
+	return dialect().ConvertDefault(c.Default, &column.Dialect.Type)
 }

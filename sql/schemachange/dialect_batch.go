@@ -7,73 +7,9 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
-
-// The mysql*.go files implement the DDL that only MySQL's dialect has. The parser translates one MySQL statement into a
-// parser.DDLBatch of ordinary statements, some of which use MySQL-only kinds of parser.AlterCommand.
-
-// dialectState is the part of Env for MySQL's dialect.
-type dialectState struct {
-	// skipForeignKeyChecks is set if foreign_key_checks is 0.
-	skipForeignKeyChecks bool
-	// orphans are the views that the statement has marked as Orphaned.
-	orphans []catalog.ID
-}
-
-// ignoresKey reports whether the statement may violate a foreign key, or drop the table that it references.
-func (m *dialectState) ignoresKey(f *catalog.ForeignKey) bool {
-	return f.ChecksOptional && m.skipForeignKeyChecks
-}
-
-// BodyGrammar returns the parser for the dialect in which a function's body was written.
-func BodyGrammar(f *catalog.Function) parser.Grammar {
-	if f.MySQL {
-		return mysqlparser.Grammar(0)
-	}
-	if f.BackslashEscapes() {
-		return postgres.EscapesGrammar
-	}
-	return postgres.Grammar
-}
-
-// checkMySQLFunction fails with 42P13 unless a function is one that MySQL's dialect can declare: a single value that is
-// computed from its inputs. A dump creates it with PostgreSQL's syntax, which allows more.
-func (env *Env) checkMySQLFunction(ctx context.Context, f *catalog.Function) error {
-	o, err := f.Overload()
-	if err != nil {
-		return err
-	}
-	statements, err := BodyGrammar(f).ParseWithin(ctx, env.binder.types.Budget, f.Body)
-	if err != nil {
-		return LocateInLiteral(err, env.report.text, f.Body)
-	}
-	isForeign := func(t *types.T) bool { return mysqltypes.ClassOf(t) == mysqltypes.Other }
-	isPlain := f.Form != catalog.ProcedureForm && !f.ReturnsSet && len(f.Parameters) == len(o.Args)
-	if isPlain && len(statements) == 1 && !isForeign(o.Return) && !slices.ContainsFunc(o.Args, isForeign) {
-		if s, ok := statements[0].AST.(*parser.Select); ok && len(s.Targets) == 1 && !isStar(s.Targets[0]) {
-			return nil
-		}
-	}
-	return invalidDefinition("a function in MySQL's dialect must return one expression, and use only MySQL's types")
-}
-
-// takeDialectParameter removes catalog.DialectParameter from a list of options and returns it, or nil.
-func takeDialectParameter(options *[]parser.Option) *parser.Option {
-	all := *options
-	for i, o := range all {
-		if o.Namespace == "" && o.Name == catalog.DialectParameter {
-			*options = slices.Concat(all[:i], all[i+1:])
-			return &o
-		}
-	}
-	return nil
-}
 
 // runBatch runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
 // resolves the foreign keys and views that were waiting for a table.

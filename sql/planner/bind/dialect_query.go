@@ -1,16 +1,15 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // This file has MySQL's additions to queries: session variables, SHOW, index hints, aliases in later clauses, and the
@@ -63,44 +62,25 @@ func (b *binder) listing(s *scope, e *parser.Listing) (plan.Node, []*relation, e
 	return q.node, []*relation{r}, nil
 }
 
-// presentResult gives the result columns of a MySQL query the names and types that the client expects. MySQL has
-// neither booleans nor timestamps with a time zone.
-func (b *binder) presentResult(q *query) (err error) {
+// presentResult gives the result columns of a query the names and types that a client of its dialect expects.
+func (b *binder) presentResult(q *query) error {
 	p := b.NewProjector(q.node)
 	for i := range q.columns {
 		c := &q.columns[i]
 		if c.label != "" {
 			c.name = c.label
 		}
-		x := plan.Scalar(b.Variable(c.id))
-		switch t := x.Type(); t.OID {
-		case types.BooleanOID:
-			x, err = b.convert(x, mysqltypes.Integer)
-		case types.TimestampTZOID:
-			x, err = b.mustCoerce(x, types.Timestamp.WithTypmod(t.Typmod), types.ExplicitCast, c.position)
-		default:
-			continue
-		}
+		column := plan.Scalar(b.Variable(c.id))
+		x, err := b.coercions().Present(column, c.position)
 		if err != nil {
 			return err
 		}
-		c.id = p.Named(x, c.name)
+		if x != column {
+			c.id = p.Named(x, c.name)
+		}
 	}
 	q.node = p.Finish()
 	return nil
-}
-
-// widenedType returns the type of a recursive CTE's column in MySQL mode, given its value x in the non-recursive term.
-func widenedType(x plan.Scalar) *types.T {
-	switch t := x.Type(); {
-	case isUnknown(x):
-		return mysqltypes.Text
-	case t.OID == types.Int2OID || t.OID == types.Int4OID:
-		return declaredType(x).Mark(types.Int8)
-	case classOf(x) == mysqltypes.String:
-		return declaredType(x).Mark(types.Text.CollatedAs(t))
-	}
-	return x.Type()
 }
 
 // traceWidening makes the deparser print the casts of a recursive query's first term to its widened types ts. Stored
@@ -124,7 +104,7 @@ func (b *binder) storeColumns(q *query, ts []*types.T) error {
 	p := b.NewProjector(q.node)
 	for i := range q.columns {
 		c := &q.columns[i]
-		v, err := b.store(storeMode{mysql: true}, b.valueOfColumn(c),
+		v, err := b.store(storeMode{loose: true}, b.valueOfColumn(c),
 			&catalog.Column{Name: c.name, Type: ts[i]}, c.position)
 		if err != nil {
 			return err
@@ -153,7 +133,7 @@ func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) erro
 			switch ix := scan.Table.KeyNamed(name); {
 			case ix == nil:
 				return b.positioned(
-					mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+					pgerror.Newf(pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
 						name, e.Name),
 					e.Position,
 				)
@@ -198,7 +178,7 @@ func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
 
 // convertAlternatives converts the columns of both operands of a set operation to common types by MySQL's rules.
 // It returns the declared type of each column of the result.
-func (b *binder) convertAlternatives(what string, sides ...*query) (declared []*mysqltypes.ColumnType, _ error) {
+func (b *binder) convertAlternatives(what string, sides ...*query) (declared []*declaration.Type, _ error) {
 	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
 	value := func(c *queryColumn) plan.Scalar {
 		// Use a decimal constant itself instead of its column, because its scale, such as 2 for 1.50, comes from its
@@ -210,22 +190,14 @@ func (b *binder) convertAlternatives(what string, sides ...*query) (declared []*
 	}
 	for i := range sides[0].columns {
 		l, r := &sides[0].columns[i], &sides[1].columns[i]
-		a, err := b.alternatives(true, what, []plan.Scalar{value(l), value(r)},
-			[]parser.Position{l.position, r.position})
+		values := []plan.Scalar{value(l), value(r)}
+		common, err := b.coercions().Unite(what, values, []parser.Position{l.position, r.position})
 		if err != nil {
 			return nil, err
 		}
-		common := mysqltypes.DeclaredType(a.t)
-		if isTypeless(value(l)) || isTypeless(value(r)) { // An ENUM remains one if only NULL is added to it.
-			common = cmp.Or(declaredType(value(l)), declaredType(value(r)))
-		}
 		declared = append(declared, common)
 		for side, c := range []*queryColumn{l, r} {
-			v, err := b.withCommonScale(a, a.list[side])
-			if err != nil {
-				return nil, err
-			}
-			c.value, c.id = v, projectors[side].Named(v, c.name)
+			c.value, c.id = values[side], projectors[side].Named(values[side], c.name)
 		}
 	}
 	for side, p := range projectors {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -67,7 +66,7 @@ func isKeyOf(scan *plan.Scan, ix *catalog.Index, columns plan.ColumnSet) bool {
 
 // anyValue adds the aggregate ANY_VALUE(v) to node, unless it is there already, and returns its result.
 func (q *selectBinder) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Scalar, error) {
-	f, err := types.ResolveFunction(mysqltypes.Prefix+"any_value", []*types.T{v.T}, nil, false)
+	f, err := types.ResolveFunction(q.rules().AnyValue, []*types.T{v.T}, nil, false)
 	if err != nil {
 		return nil, err
 	}

@@ -7,11 +7,10 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqlparser"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // In MySQL, a view refers to tables and columns by name. A statement of that dialect that drops, renames or changes one
@@ -50,7 +49,7 @@ func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...c
 		n := catalog.Clone(views[id])
 		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), n.Query, false)
 		if err == nil {
-			n.Source = new(*cmp.Or(n.Source, &catalog.ViewSource{}))
+			n.Source = new(*cmp.Or(n.Source, &declaration.View{}))
 			n.Source.Reads, err = env.readsOf(ctx, n.Query)
 		}
 		if err != nil {
@@ -75,7 +74,7 @@ func (env *Env) withSearchPath(path []string) (restore func()) {
 
 // readsOf returns the relations and columns that a query names, and its other objects that are not built in, in the
 // order of their first use.
-func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []mysqltypes.Read, _ error) {
+func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []declaration.Read, _ error) {
 	seen := map[catalog.Address]bool{}
 	for _, reference := range query.References() {
 		if seen[reference.Address] {
@@ -84,7 +83,7 @@ func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []m
 		seen[reference.Address] = true
 		if reference.Catalog != catalog.PgClass {
 			if !reference.IsBuiltIn() {
-				reads = append(reads, mysqltypes.Read{Object: uint32(reference.ID)})
+				reads = append(reads, declaration.Read{Object: uint32(reference.ID)})
 			}
 			continue
 		}
@@ -95,10 +94,10 @@ func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []m
 		if r == nil {
 			continue
 		}
-		read := mysqltypes.Read{Schema: env.objects.schemaName(r.SchemaOf()), Relation: r.Head().Name}
+		read := declaration.Read{Schema: env.objects.schemaName(r.SchemaOf()), Relation: r.Head().Name}
 		if reference.Column > 0 {
 			if c := catalog.ColumnOf(r, reference.Column); c != nil {
-				read.Column, read.Meaning = c.Name, mysqltypes.Meaning(c.Type)
+				read.Column, read.Meaning = c.Name, dialect().Meaning(c.Type)
 			}
 		}
 		reads = append(reads, read)
@@ -186,7 +185,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, old *catalog.View) (bool
 	n.Query, n.Orphaned = bound.Query, ""
 	for i, now := range bound.Columns {
 		c := &n.Columns[i]
-		d := catalog.ColumnDialect{Spelling: c.Spelling()}
+		d := declaration.Column{Spelling: c.Spelling()}
 		if now.Dialect != nil {
 			d.Type = now.Dialect.Type
 		}
@@ -213,7 +212,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, old *catalog.View) (bool
 // false if another kind of object depends on the old ones.
 func (env *Env) prepareNewColumns(ctx context.Context, old, next *catalog.View) (bool, error) {
 	sameMeaning := slices.EqualFunc(old.Columns, next.Columns, func(a, b catalog.Column) bool {
-		return a.Name == b.Name && mysqltypes.Meaning(a.Type) == mysqltypes.Meaning(b.Type)
+		return a.Name == b.Name && dialect().Meaning(a.Type) == dialect().Meaning(b.Type)
 	})
 	fits := replaceable(old, next) == nil
 	if fits && sameMeaning {
@@ -253,11 +252,11 @@ func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View,
 }
 
 // bindSource is like bindIfPossible for the source of a view, which must read and return the same columns as before.
-func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*catalog.View, error) {
+func (env *Env) bindSource(ctx context.Context, source *declaration.View) (*catalog.View, error) {
 	if source.Text == "" {
 		return nil, nil
 	}
-	statements, err := mysqlparser.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
+	statements, err := dialect().Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
 	if err != nil {
 		return nil, err
 	}
@@ -284,7 +283,7 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 		return nil, err
 	}
 	reads, err := env.readsOf(ctx, v.Query)
-	if err != nil || !slices.EqualFunc(reads, source.Reads, mysqltypes.Read.HasSameNames) {
+	if err != nil || !slices.EqualFunc(reads, source.Reads, declaration.Read.HasSameNames) {
 		return nil, err
 	}
 	return v, nil
@@ -293,7 +292,7 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 // restoreDialect applies the value of catalog.DialectParameter to a new view. The source is kept only if it means the
 // same as the query, so that a dump cannot hide another query in it.
 func (env *Env) restoreDialect(ctx context.Context, v *catalog.View, text string) error {
-	source, err := v.RestoreDialect(text)
+	source, err := v.RestoreDialect(text, dialect().FitsViewColumn)
 	if source == nil {
 		return err
 	}

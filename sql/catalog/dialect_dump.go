@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // The attributes that only MySQL's dialect has must survive pg_dump. The system catalogs therefore show each of them in
@@ -15,7 +15,8 @@ import (
 
 const (
 	// DialectParameter is the storage parameter of a table or view that has a dumpedTable or a dumpedView as JSON. It
-	// is accepted only when the relation is created, and is not stored as a parameter.
+	// is accepted only when the relation is created, and is not stored as a parameter. The column option of the
+	// same name has the column's Dialect.
 	DialectParameter = "mysql"
 	// LabelParameter is the storage parameter that stands for Index.Label.
 	LabelParameter = "mysql_name"
@@ -28,7 +29,13 @@ func (c *Column) ShownOptions() []string {
 	if c.Dialect == nil || c.Dropped {
 		return c.Options
 	}
-	return append(slices.Clip(c.Options), c.Dialect.Option())
+	text, _ := json.Marshal(c.Dialect) // It has only strings, integers and Booleans.
+	// pg_dump copies the value without quoting it, and its meaning must not depend on standard_conforming_strings.
+	literal := "'" + strings.ReplaceAll(string(text), "'", "''") + "'"
+	if strings.Contains(literal, `\`) {
+		literal = "E" + strings.ReplaceAll(literal, `\`, `\\`)
+	}
+	return append(slices.Clip(c.Options), DialectParameter+"="+literal)
 }
 
 // ShownParameters returns the index's pg_class.reloptions. They include its Label.
@@ -126,9 +133,9 @@ func (t *Table) TakeOptionalKey(name string) bool {
 // dumpedView has the attributes of a view.
 type dumpedView struct {
 	// Columns maps the names of columns to their Dialect.
-	Columns  map[string]*ColumnDialect `json:"columns,omitempty"`
-	Source   *ViewSource               `json:"source,omitempty"`
-	Orphaned bool                      `json:"orphaned,omitempty"`
+	Columns  map[string]*declaration.Column `json:"columns,omitempty"`
+	Source   *declaration.View              `json:"source,omitempty"`
+	Orphaned bool                           `json:"orphaned,omitempty"`
 }
 
 // ShownParameters returns the view's pg_class.reloptions. They include DialectParameter.
@@ -139,14 +146,14 @@ func (v *View) ShownParameters() []string {
 	}
 	d := dumpedView{Orphaned: v.Orphaned != ""}
 	if v.Source != nil && v.Source.Text != "" {
-		d.Source = &ViewSource{Text: v.Source.Text, Mode: v.Source.Mode, Columns: v.Source.Columns}
+		d.Source = &declaration.View{Text: v.Source.Text, Mode: v.Source.Mode, Columns: v.Source.Columns}
 	}
 	for _, c := range v.Columns {
 		if c.Dialect == nil {
 			continue
 		}
 		if d.Columns == nil {
-			d.Columns = map[string]*ColumnDialect{}
+			d.Columns = map[string]*declaration.Column{}
 		}
 		d.Columns[c.Name] = c.Dialect
 	}
@@ -157,8 +164,11 @@ func (v *View) ShownParameters() []string {
 }
 
 // RestoreDialect applies the value of DialectParameter to the columns of a new view. It returns the source that the
-// value claims, or nil, which the caller must verify. Errors are 22023, 0A000 and those of ColumnType.Validate.
-func (v *View) RestoreDialect(text string) (*ViewSource, error) {
+// value claims, or nil, which the caller must verify. fits reports whether a column can have a declared type. Errors
+// are 22023, 0A000 and those of fits.
+func (v *View) RestoreDialect(
+	text string, fits func(*Column, *declaration.Type) (bool, error),
+) (*declaration.View, error) {
 	var d dumpedView
 	if json.Unmarshal([]byte(text), &d) != nil {
 		return nil, invalidDialectParameter()
@@ -174,14 +184,15 @@ func (v *View) RestoreDialect(text string) (*ViewSource, error) {
 			continue
 		}
 		if declared.Type.Name != "" {
-			if err := declared.Type.Validate(c.Name); err != nil {
+			ok, err := fits(c, &declared.Type)
+			if err != nil {
 				return nil, err
 			}
-			if !declared.Type.Describes(c.Type) {
+			if !ok {
 				return nil, invalidDialectParameter()
 			}
 		}
-		c.Declare(&mysqltypes.Declaration{Type: declared.Type, Spelling: declared.Spelling})
+		c.Declare(&declaration.Column{Type: declared.Type, Spelling: declared.Spelling})
 	}
 	return d.Source, nil
 }

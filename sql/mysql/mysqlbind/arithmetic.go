@@ -1,8 +1,9 @@
-package bind
+package mysqlbind
 
 import (
 	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -69,11 +70,20 @@ func (b *binder) rescaled(x plan.Scalar, scale int) (plan.Scalar, error) {
 	if own, ok := shownScale(x); ok && own == scale && scale < mysqltypes.MaxScale {
 		return x, nil
 	}
-	call, err := b.callNamed(rescale, x, integer(int64(scale)))
+	call, err := b.Call(rescale, x, integer(int64(scale)))
 	return withScale(call, scale), err
 }
 
-// arithmetic binds +, -, * or / in MySQL mode. left is nil for a unary operator.
+// Arithmetic implements bind.Coercions.
+func (b *binder) Arithmetic(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
+	result, err := b.arithmetic(operator, left, right, e.Position)
+	if err != nil || left == nil || e.Signed {
+		return result, err
+	}
+	return b.declareOperation(operator, result, left, right)
+}
+
+// arithmetic binds +, -, * or /. left is nil for a unary operator.
 func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.Position) (_ plan.Scalar, err error) {
 	operands := []plan.Scalar{right}
 	if left != nil {
@@ -99,19 +109,19 @@ func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.
 	case operator == "/":
 		result, err = b.callFolded(mysqltypes.Prefix+"divide", operands...)
 	case left == nil:
-		result, err = b.operator(operator, nil, operands[0], at)
+		result, err = b.Operator(operator, nil, operands[0], at)
 	default:
-		result, err = b.operator(operator, operands[0], operands[1], at)
+		result, err = b.Operator(operator, operands[0], operands[1], at)
 	}
 	switch {
 	case err != nil:
 		return nil, err
 	case !known || class != mysqltypes.Decimal:
-		return b.fold(result), nil
+		return b.Fold(result), nil
 	case exact && operator != "/" && scale <= mysqltypes.MaxScale:
-		return withScale(b.fold(result), scale), nil
+		return withScale(b.Fold(result), scale), nil
 	}
-	return b.rescaled(b.fold(result), scale)
+	return b.rescaled(b.Fold(result), scale)
 }
 
 // convertOperands converts the operands of an arithmetic operator, in place, to a common type class: integer, decimal
@@ -121,7 +131,7 @@ func (b *binder) convertOperands(
 	operator string, operands []plan.Scalar,
 ) (class mysqltypes.Class, exact bool, err error) {
 	for _, x := range operands {
-		if _, parameter := x.(*plan.Parameter); !isTypeless(x) {
+		if _, parameter := x.(*plan.Parameter); !bind.IsTypeless(x) {
 			class = max(class, mysqltypes.NumberClass(x.Type()))
 		} else if parameter && operator == "*" {
 			// Treat an untyped parameter in a multiplication, as in price * ?, as a decimal, because clients often pass
@@ -143,7 +153,7 @@ func (b *binder) convertOperands(
 	// operator with a 64-bit result.
 	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
 		operands[last].Type().OID == types.Float4OID {
-		operands[last], err = b.mustCoerce(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
+		operands[last], err = b.Cast(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
 	}
 	return class, exact, err
 }

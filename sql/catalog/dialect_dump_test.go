@@ -53,7 +53,7 @@ func TestDialectFieldsAreDumped(t *testing.T) {
 	}
 	for field := range found {
 		if dumpedFields[field] == "" {
-			t.Errorf("%s belongs to a dialect: make pg_dump keep it (see mysql_dump.go), and list it here", field)
+			t.Errorf("%s belongs to a dialect: make pg_dump keep it (see dialect_dump.go), and list it here", field)
 		}
 	}
 	for field := range dumpedFields {

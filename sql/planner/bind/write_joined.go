@@ -5,7 +5,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -55,7 +54,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 			return nil, err
 		case r == nil:
 			return nil, b.positioned(
-				mysqltypes.Error(1109, pgerror.UndefinedTable,
+				pgerror.Newf(pgerror.UndefinedTable,
 					"Unknown table '%s' in multi-table statement", name.Name),
 				name.Position,
 			)
@@ -110,7 +109,7 @@ func (b *binder) updateJoined(s *scope, e *parser.Update) (*query, error) {
 	}
 	return b.changeJoined(first, rows, targets, catalog.MayUpdate, func(j joinedRows, r *relation) (plan.Node, error) {
 		j.s.clause = clauseUpdate
-		set, err := b.assignInOrder(j.s, r.table, r.scan.Columns, assigned[r.name], storeMode{mysql: true})
+		set, err := b.assignInOrder(j.s, r.table, r.scan.Columns, assigned[r.name], storeMode{loose: true})
 		if err != nil {
 			return nil, err
 		}

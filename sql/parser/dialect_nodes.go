@@ -1,6 +1,7 @@
 package parser
 
-// This file holds the nodes that only sql/mysql/mysqlparser produces, and explains the fields of shared nodes that only it sets.
+// This file holds the nodes that only sql/mysql/mysqlparser produces, and explains the fields of shared nodes that only
+// it sets.
 //
 // LooseCoercion, on expressions, joins, set operations and VALUES, selects MySQL's coercion rules. Operands of
 // different types are converted as sql/mysql/mysqltypes specifies, where PostgreSQL would report an error. For example,

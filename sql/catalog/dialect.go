@@ -6,40 +6,29 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
-// This file holds the parts of descriptors that exist for MySQL's dialect. Package mysqlcatalog presents descriptors in
-// MySQL's form.
-
-// ColumnDialect holds the attributes of a column that PostgreSQL's column definitions cannot express, such as its exact
-// MySQL type and ON UPDATE CURRENT_TIMESTAMP.
-type ColumnDialect = mysqltypes.Declaration
-
-// ViewSource is the statement that has created a view in another dialect.
-type ViewSource = mysqltypes.ViewSource
+// This file holds the parts of descriptors that exist for MySQL's dialect. They are stored, so the catalog must know
+// them whether or not that dialect is linked in.
 
 // Declare sets the column's Dialect, which may be nil, and makes its Type agree.
-func (c *Column) Declare(d *ColumnDialect) {
+func (c *Column) Declare(d *declaration.Column) {
 	c.Dialect = d
 	if d == nil {
 		c.Type = c.Type.WithDialect(nil)
 	} else {
-		c.Type = d.Type.Mark(c.Type)
+		c.Type = c.Type.WithDialect(&d.Type)
 	}
 }
 
-// DefaultCollation returns the value of mysqltypes.CollationParameter, or else MySQL's default. Tables of PostgreSQL's
-// dialect and of release 0.1.0 have none.
-func (t *Table) DefaultCollation() (name string, isRecorded bool) {
-	name, isRecorded = t.Parameter(mysqltypes.CollationParameter)
-	return cmp.Or(name, mysqltypes.InsensitiveCollation), isRecorded
-}
+// CollationParameter is the storage parameter with the dialect's name for the default collation of a table.
+const CollationParameter = "mysql_collation"
 
-// SetDefaultCollation sets mysqltypes.CollationParameter, unless the table has it.
+// SetDefaultCollation sets CollationParameter, unless the table has it.
 func (t *Table) SetDefaultCollation(name string) {
-	if _, isRecorded := t.DefaultCollation(); !isRecorded {
-		t.Parameters = append(slices.Clip(t.Parameters), mysqltypes.CollationParameter+"="+name)
+	if _, isRecorded := t.Parameter(CollationParameter); !isRecorded {
+		t.Parameters = append(slices.Clip(t.Parameters), CollationParameter+"="+name)
 	}
 }
 
@@ -88,14 +77,6 @@ func (c *Column) Spelling() string {
 		return c.Dialect.Spelling
 	}
 	return c.Name
-}
-
-// MySQLType returns the column's type in MySQL's dialect, or nil if MySQL has no equivalent.
-func (c *Column) MySQLType() *mysqltypes.ColumnType {
-	if c.Dialect != nil && c.Dialect.Type.Name != "" {
-		return &c.Dialect.Type
-	}
-	return mysqltypes.ColumnTypeOf(c.Type)
 }
 
 // schemasInMySQL is schemasFor for a name that has MySQL set. A temporary table without a Home belongs to whichever

@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// This file has all of the executor's code for MySQL mode. Most of it implements the parts of upsert that only
-// ON DUPLICATE KEY UPDATE, REPLACE and INSERT IGNORE use.
+// This file has the parts of upsert that only ON DUPLICATE KEY UPDATE, REPLACE and INSERT IGNORE use.
 
 // tolerate turns a proposed row's violation of a check or foreign key into a warning under INSERT IGNORE. It returns
 // any other error unchanged.

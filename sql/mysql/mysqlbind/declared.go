@@ -1,15 +1,15 @@
-package bind
+package mysqlbind
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/mysql/mysqltypes"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
 // This file handles the types that mean more in MySQL's dialect than their storage types do: ENUM, SET, YEAR and the
@@ -17,13 +17,13 @@ import (
 // construct that keeps a column's type. The functions here say which computed values have such a type too.
 
 // declaredType returns the type of x in MySQL's dialect, or nil if its storage type says all.
-func declaredType(x plan.Scalar) *mysqltypes.ColumnType {
+func declaredType(x plan.Scalar) *declaration.Type {
 	if e, ok := x.(*plan.Cast); ok && e.Cast.From.Family == types.IntFamily && classOf(x) != mysqltypes.Double {
 		if t := declaredType(e.Input); t.IsUnsignedInteger() { // The cast only widens it for an operator.
 			return t
 		}
 	}
-	return mysqltypes.DeclaredType(x.Type())
+	return x.Type().Dialect
 }
 
 // isUnsigned reports whether x is an unsigned integer in arithmetic.
@@ -33,8 +33,8 @@ func isUnsigned(x plan.Scalar) bool {
 }
 
 // declaredAs gives the result of a function or an operator a declared type.
-func (b *binder) declaredAs(t *mysqltypes.ColumnType, x plan.Scalar) plan.Scalar {
-	marked := t.Mark(x.Type())
+func (b *binder) declaredAs(t *declaration.Type, x plan.Scalar) plan.Scalar {
+	marked := x.Type().WithDialect(t)
 	switch e := x.(type) {
 	case *plan.Call:
 		typed, f := *e, *e.Function
@@ -43,17 +43,16 @@ func (b *binder) declaredAs(t *mysqltypes.ColumnType, x plan.Scalar) plan.Scalar
 	case *plan.Constant:
 		return &plan.Constant{Value: e.Value, T: marked}
 	case *plan.Variable: // The column of an aggregate or a window function.
-		b.Metadata[e.ID-1].Type = marked
-		return b.Variable(e.ID)
+		return b.Retype(e, marked)
 	}
 	return x
 }
 
 // commonDeclaredType returns the declared type of a choice among values, as in CASE and UNION, or nil.
-func commonDeclaredType(list []plan.Scalar) (common *mysqltypes.ColumnType) {
+func commonDeclaredType(list []plan.Scalar) (common *declaration.Type) {
 	for _, x := range list {
 		switch t := declaredType(x); {
-		case isTypeless(x):
+		case bind.IsTypeless(x):
 		case t == nil, t.HasMembers():
 			return nil
 		case common == nil:
@@ -71,7 +70,7 @@ func commonDeclaredType(list []plan.Scalar) (common *mysqltypes.ColumnType) {
 // decide how the result reads as a number or a string. It returns nil for other values, or if the digits are unknown.
 func widestFraction(list []plan.Scalar) (widest *types.T) {
 	for _, x := range list {
-		if k, ok := x.(*plan.Constant); ok && k.Value.Null && isTypeless(x) {
+		if k, ok := x.(*plan.Constant); ok && k.Value.Null && bind.IsTypeless(x) {
 			continue
 		}
 		t := x.Type()
@@ -102,7 +101,7 @@ func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.S
 			return b.declaredAs(common, x), nil
 		}
 		if t := widestFraction(choices); t != nil && classOf(x) == mysqltypes.ClassOf(t) {
-			return b.mustCoerce(x, x.Type().WithTypmod(t.Typmod), types.ExplicitCast, parser.NoPosition)
+			return b.Cast(x, x.Type().WithTypmod(t.Typmod), types.ExplicitCast, parser.NoPosition)
 		}
 	case "abs", "ceil", "ceiling", "floor", "round", "truncate", "mod":
 		if isUnsigned(arguments[0]) && !slices.ContainsFunc(arguments, isFractional) {
@@ -116,7 +115,7 @@ func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.S
 			return b.unsignedResult(x, true)
 		}
 	}
-	return b.withoutMembers(x)
+	return b.Computed(x)
 }
 
 // isBigintUnsigned reports whether x is an unsigned integer whose values may exceed those of bigint.
@@ -141,27 +140,27 @@ func (b *binder) unsignedQuotient(arguments []plan.Scalar) (plan.Scalar, error) 
 
 // isFractional reports whether x is of a type that is not an integer in arithmetic.
 func isFractional(x plan.Scalar) bool {
-	return !isUnsigned(x) && classOf(x) != mysqltypes.Integer && !isTypeless(x)
+	return !isUnsigned(x) && classOf(x) != mysqltypes.Integer && !bind.IsTypeless(x)
 }
 
-// withoutMembers converts x to an ordinary string if it is an ENUM or a SET, as any expression does that returns one.
-func (b *binder) withoutMembers(x plan.Scalar) (plan.Scalar, error) {
+// Computed converts x to an ordinary string if it is an ENUM or a SET, as any expression does that returns one.
+func (b *binder) Computed(x plan.Scalar) (plan.Scalar, error) {
 	if !declaredType(x).HasMembers() {
 		return x, nil
 	}
 	return b.callFolded(mysqltypes.String.Converter(), x)
 }
 
-// computedType is like withoutMembers for the type of a scalar subquery.
-func computedType(t *types.T) *types.T {
-	if mysqltypes.DeclaredType(t).HasMembers() {
+// SubqueryType implements bind.Coercions. It is like Computed.
+func (*binder) SubqueryType(t *types.T) *types.T {
+	if t.Dialect.HasMembers() {
 		return t.WithDialect(nil)
 	}
 	return t
 }
 
-// memberNumber returns the numeric value of an ENUM or a SET. It returns any other expression unchanged.
-func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
+// MemberNumber returns the numeric value of an ENUM or a SET. It returns any other expression unchanged.
+func (b *binder) MemberNumber(x plan.Scalar) (plan.Scalar, error) {
 	t := declaredType(x)
 	if !t.HasMembers() {
 		return x, nil
@@ -170,17 +169,16 @@ func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 	for _, word := range append([]string{t.Name}, t.Members...) {
 		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
 	}
-	return b.callNamed(mysqltypes.MemberNumber, arguments...)
+	return b.Call(mysqltypes.MemberNumber, arguments...)
 }
 
-// withPresentMembers returns x, unless that is a call that memberNumber has made for stored SQL. Its list of members
-// then gives way to that of the column's present type.
-func (b *binder) withPresentMembers(x plan.Scalar) (plan.Scalar, error) {
-	c, ok := x.(*plan.Call)
-	if !ok || c.Function.Name != mysqltypes.MemberNumber || !declaredType(c.Arguments[0]).HasMembers() {
-		return x, nil
+// Rebind implements bind.Coercions. In a call that MemberNumber has made for stored SQL, the list of members
+// gives way to that of the column's present type.
+func (b *binder) Rebind(c *plan.Call) (plan.Scalar, error) {
+	if c.Function.Name != mysqltypes.MemberNumber || !declaredType(c.Arguments[0]).HasMembers() {
+		return c, nil
 	}
-	return b.memberNumber(c.Arguments[0])
+	return b.MemberNumber(c.Arguments[0])
 }
 
 // comparedYear reads a constant with two digits as a year if it is compared with a YEAR.
@@ -189,7 +187,7 @@ func (b *binder) comparedYear(value, with plan.Scalar) (plan.Scalar, error) {
 	if !declaredType(with).IsYear() || !isWhole || !plan.IsConstant(value) {
 		return value, nil
 	}
-	if isTypeless(value) {
+	if bind.IsTypeless(value) {
 		var err error
 		if value, err = b.convert(value, mysqltypes.Integer); err != nil {
 			return nil, err
@@ -223,94 +221,4 @@ func (b *binder) unsignedResult(x plan.Scalar, checked bool) (_ plan.Scalar, err
 		}
 	}
 	return b.declaredAs(mysqltypes.BigintUnsigned, x), nil
-}
-
-// declareViewColumn restores the declared type of a view's computed column, which its stored query does not have.
-func (b *binder) declareViewColumn(id plan.ColumnID, stored *types.T) {
-	t, m := mysqltypes.DeclaredType(stored), &b.Metadata[id-1]
-	if t != nil && m.Source == nil && m.Type.Dialect == nil {
-		m.Type = t.Mark(m.Type)
-	}
-}
-
-// findOriginals sets the field Original of the result columns of a query that defines a table or a view.
-func (b *binder) findOriginals(root plan.Node, columns []plan.ResultColumn) {
-	copyOf := map[plan.ColumnID]plan.ColumnID{}
-	var padded plan.ColumnSet // the columns that an outer join or ROLLUP sets to NULL
-	pad := func(ids []plan.ColumnID) {
-		for _, id := range ids {
-			padded.Add(id)
-		}
-	}
-	unionOf := map[plan.ColumnID][2]plan.ColumnID{}
-	var visit func(plan.Node)
-	visit = func(node plan.Node) {
-		switch n := node.(type) {
-		case *plan.SetOperation:
-			for i, id := range n.Columns {
-				unionOf[id] = [2]plan.ColumnID{n.LeftColumns[i], n.RightColumns[i]}
-			}
-		case *plan.CTEScan:
-			for i, id := range n.Columns {
-				copyOf[id] = n.CTE.Columns[i]
-			}
-		case *plan.Project:
-			for _, item := range n.Items {
-				if v, ok := item.Value.(*plan.Variable); ok && v.ID != item.ID {
-					copyOf[item.ID] = v.ID
-				}
-			}
-		case *plan.Join:
-			if n.Kind == plan.Left || n.Kind == plan.Full {
-				pad(n.Right.Output())
-			}
-			if n.Kind == plan.Right || n.Kind == plan.Full {
-				pad(n.Left.Output())
-			}
-		case *plan.Aggregate:
-			if len(n.GroupingSets) > 0 {
-				pad(n.GroupBy)
-			}
-		}
-		for _, input := range node.Inputs() {
-			visit(input)
-		}
-	}
-	visit(root)
-	found := map[plan.ColumnID]*catalog.Column{}
-	var find func(plan.ColumnID) *plan.Original
-	find = func(id plan.ColumnID) *plan.Original {
-		original := &plan.Original{}
-		for ; id != 0; id = copyOf[id] {
-			original.Padded = original.Padded || padded.Has(id)
-			if m := b.Metadata[id-1]; m.Source != nil {
-				original.Table, original.Column = m.Source, m.Source.Column(m.Attribute)
-			}
-			if sides, ok := unionOf[id]; ok {
-				original.Column = commonColumn(find(sides[0]), find(sides[1]))
-				delete(unionOf, id) // A CTE can be on both sides, at each of many levels.
-				found[id] = original.Column
-			} else if found[id] != nil {
-				original.Column = found[id]
-			}
-		}
-		return original
-	}
-	for i := range columns {
-		columns[i].Original = find(columns[i].ID)
-	}
-}
-
-// commonColumn returns what a set operation keeps of two columns, or nil. That is their type if they have the same,
-// unless it is an ENUM or a SET.
-func commonColumn(left, right *plan.Original) *catalog.Column {
-	l, r := left.Column, right.Column
-	if l == nil || r == nil || l.Dialect == nil || r.Dialect == nil || l.Dialect.Type.HasMembers() ||
-		!reflect.DeepEqual(l.Dialect.Type, r.Dialect.Type) {
-		return nil
-	}
-	return &catalog.Column{
-		NotNull: l.NotNull && r.NotNull && !left.Padded && !right.Padded,
-		Dialect: &catalog.ColumnDialect{Type: l.Dialect.Type},
-	}
 }
