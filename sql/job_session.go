@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -168,7 +169,7 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 		return nil, nil, pgerror.Unsupported("AS OF SYSTEM TIME without a table in an export")
 	}
 	if !s.tx.asOf.IsEmpty() { // A relative time must mean the same in each attempt of the job.
-		s.types.StatementTime = types.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
+		s.types.StatementTime = datetime.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
 		s.types.TransactionTime = s.types.StatementTime
 	}
 	c, err := s.planner.build(ctx, statements[0].AST, &prepared{text: text}, nil, nil)

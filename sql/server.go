@@ -33,7 +33,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/notify"
 	_ "github.com/cairndb/cairn/sql/system/informationschema"
 	_ "github.com/cairndb/cairn/sql/system/pgcatalog"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/vacuum"
@@ -177,7 +177,7 @@ func (s *Server) newMemory() *limit.Memory { return limit.NewMemory(s.config.Max
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
-	return s.config.Clock.TimeOfDay().UnixMicro() - types.EpochMicros
+	return s.config.Clock.TimeOfDay().UnixMicro() - datetime.EpochMicros
 }
 
 // Sessions returns the number of open sessions.

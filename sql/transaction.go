@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/settings"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
@@ -179,7 +179,7 @@ func (s *Session) ensureTxn() {
 		o.AsOf = s.waitForSafeSnapshot()
 	}
 	if s.types.ExpiryTime = s.types.TransactionTime; !s.tx.asOf.IsEmpty() {
-		s.types.ExpiryTime = types.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
+		s.types.ExpiryTime = datetime.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
 	}
 	s.tx.kv = s.server.config.DB.Begin(o)
 	s.beginCatalog()

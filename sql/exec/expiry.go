@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -157,14 +158,14 @@ func SettledExpiryTime(c *types.Context) int64 {
 	if c.Clock == nil {
 		return c.ExpiryTime
 	}
-	return min(c.ExpiryTime, types.TimestampOf(c.Clock.Calendar().SettledTime(c.Clock.Now(), JumpProbation)))
+	return min(c.ExpiryTime, datetime.TimestampOf(c.Clock.Calendar().SettledTime(c.Clock.Now(), JumpProbation)))
 }
 
 // beforeUnsettledDeletion is called for a row that a statement must delete although it may not have expired for good.
 // The statement cannot be refused instead, because each restart of a single node looks like a jump.
 func (x *expiredRows) beforeUnsettledDeletion(row []types.Datum) error {
 	env := x.rt.env
-	if !x.expiry.Expired(row[x.expiry.Column-1], types.TimestampOf(env.Types.Clock.TimeOfDay())) {
+	if !x.expiry.Expired(row[x.expiry.Column-1], datetime.TimestampOf(env.Types.Clock.TimeOfDay())) {
 		return pgerror.New(pgerror.SerializationFailure, "the clock has been set back since the transaction began")
 	}
 	if env.warnedOfJump {

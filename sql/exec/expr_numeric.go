@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -101,7 +102,7 @@ func negateDecimal(d vector.Decimal) (vector.Decimal, bool) {
 }
 
 // compareDecimals compares two numerics in their 64-bit form. ok is false if one has no such form (vector.Large), or if
-// bringing them to the same scale overflows. The caller must then use types.CompareNumeric.
+// bringing them to the same scale overflows. The caller must then use decimal.Compare.
 func compareDecimals(a, b vector.Decimal) (order int, ok bool) {
 	if a.Scale == b.Scale {
 		return cmp.Compare(a.Coefficient, b.Coefficient), a.Scale >= 0
@@ -145,7 +146,7 @@ func compareNumerics(equal, swap, negate bool) binaryKernel {
 			i := r.at(n)
 			order, ok := compareDecimals(a.Decimals[i], b.Decimals[i])
 			if !ok && !out.Null(i) {
-				order = types.CompareNumeric(a.Numeric(i), b.Numeric(i))
+				order = decimal.Compare(a.Numeric(i), b.Numeric(i))
 			}
 			if equal {
 				out.Ints[i] = bit(order == 0) ^ flip
@@ -172,7 +173,7 @@ func hashDecimal(d vector.Decimal) uint64 {
 // hashDecimal.
 func hashNumeric(n *apd.Decimal) uint64 {
 	if n.Form != apd.Finite {
-		return uint64(types.CompareNumeric(n, new(apd.Decimal)))
+		return uint64(decimal.Compare(n, new(apd.Decimal)))
 	}
 	var reduced apd.Decimal
 	reduced.Reduce(n)

@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -51,7 +52,7 @@ func TestNumericKernelsMatchTypes(t *testing.T) {
 		stored.append(b, i, i)
 	}
 	for i := range n {
-		order := types.CompareNumeric(a.Numeric(i), b.Numeric(i))
+		order := decimal.Compare(a.Numeric(i), b.Numeric(i))
 		name := texts[i/len(texts)] + " and " + texts[i%len(texts)]
 		if order == 0 && hashes[0][i] != hashes[1][i] {
 			t.Errorf("%s are equal and hash differently", name)

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // frame is a window frame, with its offsets evaluated.
@@ -98,7 +99,7 @@ func (f *frame) isNegative(t *types.T, d types.Datum) bool {
 	case t.OID == types.Interval.OID && f.isTimeOfDay():
 		return d.Interval().Micros < 0
 	case t.OID == types.Interval.OID:
-		return types.Compare(t, d, types.IntervalOf(types.IntervalValue{})) < 0
+		return types.Compare(t, d, types.IntervalOf(datetime.Interval{})) < 0
 	case t.Family == types.FloatFamily:
 		return d.Float() < 0
 	case t.Family == types.DecimalFamily:
@@ -266,7 +267,7 @@ func (f *frame) limit(value, offset types.Datum, direction int) (_ types.Datum, 
 		if f.sumType.OID == types.TimeOID {
 			return types.Int(value.I + micros), false, nil
 		}
-		local, zone := types.TimeTZParts(value.I)
+		local, zone := datetime.UnpackTimeTZ(value.I)
 		return types.TimeTZOf(local+micros, zone), false, nil
 	}
 	operator := f.plus
@@ -291,9 +292,9 @@ func infiniteSign(t *types.T, d types.Datum) int {
 	switch isFloat := t.Family == types.FloatFamily; {
 	case t.OID == types.IntervalOID:
 		return d.Interval().Infinity()
-	case isNaN(t, d), isFloat && math.IsInf(d.Float(), 1), isTimestamp && d.I == types.InfiniteTime:
+	case isNaN(t, d), isFloat && math.IsInf(d.Float(), 1), isTimestamp && d.I == datetime.Infinity:
 		return 1
-	case isFloat && math.IsInf(d.Float(), -1), isTimestamp && d.I == types.NegativeInfiniteTime:
+	case isFloat && math.IsInf(d.Float(), -1), isTimestamp && d.I == datetime.NegativeInfinity:
 		return -1
 	}
 	return 0

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Values holds a value for every parameter. It is immutable: SET makes a new Values, and a rollback returns to the old
@@ -34,9 +35,9 @@ type Values struct {
 	ReadOnly, Deferrable                         bool
 	SearchPath                                   []string
 	Location                                     *time.Location
-	DateStyle                                    types.DateStyle
-	DateOrder                                    types.DateOrder
-	IntervalStyle                                types.IntervalStyle
+	DateStyle                                    datetime.DateStyle
+	DateOrder                                    datetime.DateOrder
+	IntervalStyle                                datetime.IntervalStyle
 	ExtraFloatDigits                             types.ExtraFloatDigits
 	ByteaEscape                                  bool
 	ApplicationName                              string
@@ -216,7 +217,7 @@ func installHooks() {
 	read("DateStyle", func(text string) (string, error) { return ReadDateStyle(text, "ISO, MDY") })
 	apply("DateStyle", applyDateStyle)
 	apply("IntervalStyle", func(v *Values, value string) {
-		v.IntervalStyle = types.IntervalStyle(
+		v.IntervalStyle = datetime.IntervalStyle(
 			max(0, slices.Index([]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}, value)))
 	})
 	read("TimeZone", func(text string) (string, error) {
@@ -317,8 +318,8 @@ func ReadDateStyle(text, current string) (string, error) {
 
 func applyDateStyle(v *Values, value string) {
 	style, order, _ := strings.Cut(value, ", ")
-	v.DateStyle = types.DateStyle(max(0, slices.Index(dateStyleNames, style)))
-	v.DateOrder = types.DateOrder(max(0, slices.Index(dateOrderNames, order)))
+	v.DateStyle = datetime.DateStyle(max(0, slices.Index(dateStyleNames, style)))
+	v.DateOrder = datetime.DateOrder(max(0, slices.Index(dateOrderNames, order)))
 }
 
 // splitIdentifiers splits a comma-separated list of possibly quoted names.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
-// LoadZone resolves an argument of SET TIME ZONE: a name that types.LoadLocation accepts, a number of hours east of
+// LoadZone resolves an argument of SET TIME ZONE: a name that datetime.LoadLocation accepts, a number of hours east of
 // Greenwich, or LOCAL. It also returns the name that SHOW prints.
 func LoadZone(text string) (string, *time.Location, error) {
 	t := strings.TrimSpace(text)
@@ -21,7 +21,7 @@ func LoadZone(text string) (string, *time.Location, error) {
 	if hours, err := strconv.ParseFloat(t, 64); err == nil && hours >= -167 && hours <= 167 {
 		return offsetZone(int(math.Round(hours * 3600)))
 	}
-	l, err := types.LoadLocation(t)
+	l, err := datetime.LoadLocation(t)
 	if err != nil {
 		return "", nil, pgerror.Newf(pgerror.InvalidParameterValue,
 			`invalid value for parameter "TimeZone": "%s"`, text)

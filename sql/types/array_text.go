@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // MaxDimensions is the maximum number of dimensions of an array.
@@ -95,7 +96,7 @@ func (p *arrayParser) convert(ctx *Context) (_ []Datum, err error) {
 }
 
 func (p *arrayParser) space() {
-	for p.at < len(p.text) && isSpace(p.text[p.at]) {
+	for p.at < len(p.text) && ascii.IsSpace(p.text[p.at]) {
 		p.at++
 	}
 }
@@ -286,7 +287,7 @@ func (p *arrayParser) element() (string, bool, error) {
 			continue
 		}
 		b = append(b, c)
-		if !isSpace(c) {
+		if !ascii.IsSpace(c) {
 			kept = len(b)
 		}
 	}
@@ -343,7 +344,7 @@ func quoteElement(b []byte, start int, delimiter byte) []byte {
 		case c == '"' || c == '\\':
 			escapes++
 			quote = true
-		case c == '{' || c == '}' || c == delimiter || isSpace(c):
+		case c == '{' || c == '}' || c == delimiter || ascii.IsSpace(c):
 			quote = true
 		}
 	}

@@ -5,10 +5,12 @@ import (
 	"time"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 func BenchmarkAppendText(b *testing.B) {
-	berlin, err := LoadLocation("Europe/Berlin")
+	berlin, err := datetime.LoadLocation("Europe/Berlin")
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -21,9 +23,9 @@ func BenchmarkAppendText(b *testing.B) {
 	}{
 		{"int4", ctx, Int4, Int(1234567)}, {"text", ctx, Text, String("pending")},
 		{"numeric", ctx, Numeric, Decimal(apd.New(1234567, -2))}, {"float8", ctx, Float8, Float(3.25)},
-		{"timestamp", ctx, Timestamp, Int(TimestampOf(time.Unix(1700000000, 123456000)))},
-		{"timestamptz", &Context{Location: berlin}, TimestampTZ, Int(TimestampOf(time.Unix(1700000000, 0)))},
-		{"interval", ctx, Interval, IntervalOf(IntervalValue{Days: 3, Micros: 12345678})},
+		{"timestamp", ctx, Timestamp, Int(datetime.TimestampOf(time.Unix(1700000000, 123456000)))},
+		{"timestamptz", &Context{Location: berlin}, TimestampTZ, Int(datetime.TimestampOf(time.Unix(1700000000, 0)))},
+		{"interval", ctx, Interval, IntervalOf(datetime.Interval{Days: 3, Micros: 12345678})},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			buffer := make([]byte, 0, 64)

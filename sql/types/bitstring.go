@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // A bit string is stored as the characters '0' and '1'. That is also its text form, and it sorts as in PostgreSQL,
@@ -36,7 +37,7 @@ func parseBits(text string) (Datum, error) {
 func parseHexBits(digits string) (Datum, error) {
 	b := make([]byte, 0, 4*len(digits))
 	for i := range len(digits) {
-		v, ok := hexDigit(digits[i])
+		v, ok := ascii.HexDigit(digits[i])
 		if !ok {
 			return DNull, badDigit(digits[i:], "hexadecimal")
 		}

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
@@ -147,7 +148,7 @@ type castKey struct {
 	context              CastContext
 }
 
-var castCache cache[castKey, *BoundCast]
+var castCache limit.Cache[castKey, *BoundCast]
 
 // PassesUnchanged reports whether a value of type from is a valid argument for a parameter of type to as it is.
 func PassesUnchanged(from, to *T) bool {
@@ -165,7 +166,7 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	cacheable := from.isPlain() && to.isPlain()
 	key := castKey{from.OID, to.OID, from.Typmod, to.Typmod, context}
 	if cacheable {
-		if c, ok := castCache.load(key); ok {
+		if c, ok := castCache.Load(key); ok {
 			return c, true
 		}
 	}
@@ -175,7 +176,7 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	}
 	c.addGuard()
 	if cacheable {
-		castCache.store(key, c)
+		castCache.Store(key, c)
 	}
 	return c, true
 }

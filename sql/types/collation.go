@@ -281,6 +281,14 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	return &u
 }
 
+// rules returns c.Rules. c may be nil.
+func (c *Collation) rules() *sortkey.Rules {
+	if c == nil {
+		return nil
+	}
+	return c.Rules
+}
+
 // SortKeyPrefix returns at most the first n bytes of the result of t.SortKey, and may take much less time.
 func (t *T) SortKeyPrefix(s string, n int) string {
 	if t.Collation.IsLinguistic() {

@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/json"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -38,9 +41,9 @@ func compareDatums(ctx *Context, t *T, a, b Datum) int {
 	case FloatFamily:
 		return compareFloats(a.Float(), b.Float())
 	case DecimalFamily:
-		return CompareNumeric(a.Decimal(), b.Decimal())
+		return decimal.Compare(a.Decimal(), b.Decimal())
 	case IntervalFamily:
-		return compareIntervals(*a.Ref.(*IntervalValue), *b.Ref.(*IntervalValue))
+		return datetime.CompareIntervals(*a.Ref.(*datetime.Interval), *b.Ref.(*datetime.Interval))
 	case ArrayFamily:
 		return compareArrays(ctx, t, a.Array(), b.Array())
 	case TupleFamily:
@@ -58,7 +61,7 @@ func compareDatums(ctx *Context, t *T, a, b Datum) int {
 	case t.Order() != nil:
 		return t.Base.Order.Compare(a.S, b.S)
 	case t.OID == JSONBOID:
-		return compareJSONTexts(ctx, t.Collation, a.S, b.S)
+		return json.Compare(ctx, t.Collation.rules(), a.S, b.S)
 	case t.Collation.IsLinguistic() && a.S != b.S:
 		return t.Collation.Rules.Compare(ctx, t.CollatedText(a.S), t.CollatedText(b.S))
 	case t.SortKey != nil && a.S != b.S:
@@ -371,19 +374,19 @@ func comparableRows(a, b *Tuple) error {
 // DateForComparison converts a date for comparison with timestamps. A date beyond their range becomes greater than
 // every finite timestamp.
 func DateForComparison(days int64) int64 {
-	if v, err := DateToTimestamp(days); err == nil {
+	if v, err := datetime.DateToTimestamp(days); err == nil {
 		return v
 	}
-	return InfiniteTime - 1
+	return datetime.Infinity - 1
 }
 
 // defineMixedDateComparisons implements the comparisons between date, timestamp and timestamptz.
 func defineMixedDateComparisons() {
 	asTZ := func(ctx *Context, v int64) int64 {
-		if isInfiniteTime(v) || v == InfiniteTime-1 {
+		if datetime.IsInfinite(v) || v == datetime.Infinity-1 {
 			return v
 		}
-		return ToUTC(ctx.location(), v)
+		return datetime.ToUTC(ctx.Zone(), v)
 	}
 	dateTimestamp := func(_ *Context, a, b Datum) int { return compareInts(DateForComparison(a.I), b.I) }
 	dateTZ := func(ctx *Context, a, b Datum) int { return compareInts(asTZ(ctx, DateForComparison(a.I)), b.I) }
@@ -397,4 +400,14 @@ func defineMixedDateComparisons() {
 	defineComparison("timestamptz_*_date", reverse(dateTZ))
 	defineComparison("timestamp_*_timestamptz", timestampTZ)
 	defineComparison("timestamptz_*_timestamp", reverse(timestampTZ))
+}
+
+func compareInts(a, b int64) int {
+	switch {
+	case a < b:
+		return -1
+	case a > b:
+		return 1
+	}
+	return 0
 }

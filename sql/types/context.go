@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -31,9 +32,9 @@ type Context struct {
 	// Location is the TimeZone setting. Nil means UTC.
 	Location *time.Location
 	// DateStyle and DateOrder are the two halves of the setting DateStyle.
-	DateStyle        DateStyle
-	DateOrder        DateOrder
-	IntervalStyle    IntervalStyle
+	DateStyle        datetime.DateStyle
+	DateOrder        datetime.DateOrder
+	IntervalStyle    datetime.IntervalStyle
 	ExtraFloatDigits ExtraFloatDigits
 	// Version is the setting postgres_version.
 	Version PostgresVersion
@@ -83,38 +84,6 @@ type Call struct {
 	Rows  int  // the rows that remain, including this one
 }
 
-// DateStyle is how dates are printed.
-type DateStyle uint8
-
-// The date styles.
-const (
-	ISODates DateStyle = iota
-	PostgresDates
-	SQLDates
-	GermanDates
-)
-
-// DateOrder is the field order for parsing ambiguous dates, and for printing in some styles.
-type DateOrder uint8
-
-// The date orders.
-const (
-	MonthDayYear DateOrder = iota
-	DayMonthYear
-	YearMonthDay
-)
-
-// IntervalStyle is how intervals are printed.
-type IntervalStyle uint8
-
-// The interval styles.
-const (
-	PostgresIntervals IntervalStyle = iota
-	PostgresVerboseIntervals
-	SQLStandardIntervals
-	ISO8601Intervals
-)
-
 // ExtraFloatDigits is the extra_float_digits setting minus 1, so that the zero value is PostgreSQL's default, which
 // prints the shortest exact form. Negative values round the output.
 type ExtraFloatDigits int8
@@ -163,40 +132,28 @@ func (c *Context) Statement() context.Context {
 	return c.Ctx
 }
 
-func (c *Context) location() *time.Location {
+func (c *Context) dates() datetime.Settings {
+	if c == nil {
+		return datetime.Settings{}
+	}
+	return datetime.Settings{
+		Location: c.Location, Now: c.TransactionTime, DateStyle: c.DateStyle, DateOrder: c.DateOrder,
+		IntervalStyle: c.IntervalStyle,
+	}
+}
+
+// Zone returns the session's time zone. c may be nil.
+func (c *Context) Zone() *time.Location {
 	if c == nil || c.Location == nil {
 		return time.UTC
 	}
 	return c.Location
 }
 
-// postgresEpoch is 2000-01-01 in Unix seconds.
-const postgresEpoch = 946684800
-
-// EpochMicros is the time of the timestamptz 0, 2000-01-01, in microseconds since the Unix epoch.
-const EpochMicros = postgresEpoch * 1_000_000
-
-// TimestampOf converts a time.Time to a timestamptz value.
-func TimestampOf(t time.Time) int64 { return (t.Unix()-postgresEpoch)*1e6 + int64(t.Nanosecond()/1000) }
-
-// TimeOf converts a finite timestamptz value to a time.Time in UTC.
-func TimeOf(timestamp int64) time.Time {
-	seconds, micros := floorDivide(timestamp, 1e6)
-	return time.Unix(seconds+postgresEpoch, micros*1000).UTC()
-}
-
 // ClockTime returns the current time as a timestamptz value.
 func (c *Context) ClockTime() int64 {
 	if c == nil || c.Clock == nil {
-		return TimestampOf(time.Now())
+		return datetime.TimestampOf(time.Now())
 	}
-	return TimestampOf(c.Clock.TimeOfDay())
-}
-
-func floorDivide(a, b int64) (quotient, remainder int64) {
-	quotient, remainder = a/b, a%b
-	if remainder < 0 {
-		quotient, remainder = quotient-1, remainder+b
-	}
-	return quotient, remainder
+	return datetime.TimestampOf(c.Clock.TimeOfDay())
 }

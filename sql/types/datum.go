@@ -4,6 +4,8 @@ import (
 	"math"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Datum is one SQL value, and is passed by value. It does not carry its type, which belongs to its expression or
@@ -43,7 +45,7 @@ func String(s string) Datum { return Datum{S: s} }
 func Decimal(d *apd.Decimal) Datum { return Datum{Ref: d} }
 
 // IntervalOf returns an interval datum.
-func IntervalOf(v IntervalValue) Datum { return Datum{Ref: &v} }
+func IntervalOf(v datetime.Interval) Datum { return Datum{Ref: &v} }
 
 // ArrayOf returns an array datum; a must not change afterwards.
 func ArrayOf(a *Array) Datum { return Datum{Ref: a} }
@@ -62,7 +64,7 @@ func (d Datum) Float() float64 { return math.Float64frombits(uint64(d.I)) }
 func (d Datum) Decimal() *apd.Decimal { return d.Ref.(*apd.Decimal) }
 
 // Interval returns the value of an interval datum that is not NULL.
-func (d Datum) Interval() IntervalValue { return *d.Ref.(*IntervalValue) }
+func (d Datum) Interval() datetime.Interval { return *d.Ref.(*datetime.Interval) }
 
 // Array returns the value of an array datum that is not NULL.
 func (d Datum) Array() *Array {
@@ -90,14 +92,6 @@ func (d Datum) ArrayElement(i int) Datum {
 
 // Tuple returns the value of a row datum that is not NULL.
 func (d Datum) Tuple() *Tuple { return d.Ref.(*Tuple) }
-
-// IntervalValue is a PostgreSQL interval. The three fields are independent, and only the justify_* functions convert
-// between them.
-type IntervalValue struct {
-	Months int32
-	Days   int32
-	Micros int64
-}
 
 // Array is a PostgreSQL array. Dims has the length of each dimension and is empty for an empty array. Bounds has the
 // lower bounds, and Elems the elements in row-major order.
@@ -130,4 +124,9 @@ func NewArray(element *T, elements []Datum) *Array {
 		return &Array{Elem: element}
 	}
 	return &Array{Elem: element, Dims: []int32{int32(len(elements))}, Bounds: []int32{1}, Elems: elements}
+}
+
+// TimeTZOf returns the timetz datum for a time of day in microseconds and an offset in seconds east of UTC.
+func TimeTZOf(micros int64, offsetEast int) Datum {
+	return Int(datetime.PackTimeTZ(micros, offsetEast))
 }

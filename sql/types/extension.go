@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // The types, functions, operators and casts of a built-in extension are called its members. They are registered apart
@@ -167,16 +169,16 @@ func (r Resolution) MemberOperatorsFor(name string, left, right *T) []*Overload 
 		return r.findMemberOperators(name, left, right)
 	}
 	key := operatorKey{name: name, left: left.OID, right: right.OID}
-	found, ok := memberOperatorCache.load(key)
+	found, ok := memberOperatorCache.Load(key)
 	if !ok {
 		found = r.findMemberOperators(name, left, right)
 		key.name = strings.Clone(name) // It may be a part of a long statement.
-		memberOperatorCache.store(key, found)
+		memberOperatorCache.Store(key, found)
 	}
 	return found
 }
 
-var memberOperatorCache cache[operatorKey, []*Overload]
+var memberOperatorCache limit.Cache[operatorKey, []*Overload]
 
 func (r Resolution) findMemberOperators(name string, left, right *T) (found []*Overload) {
 	for _, o := range memberOperators[name] {

@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 func parseFloat(t *T, text string) (Datum, error) {
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	bits := int(t.Size) * 8
 	if f, ok := specialFloat(s); ok {
 		return Float(f), nil
@@ -126,7 +127,7 @@ func appendLargeFloat(b []byte, f float64, size, limit int) []byte {
 	mantissa, power, _ := bytes.Cut(strconv.AppendFloat(shortest[:0], math.Abs(f), 'e', -1, size), []byte("e"))
 	digits, coefficient := 0, uint64(0)
 	for _, c := range mantissa {
-		if isDigit(c) {
+		if ascii.IsDigit(c) {
 			digits, coefficient = digits+1, coefficient*10+uint64(c-'0')
 		}
 	}

@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // FuzzParseBinary checks that any binary input is either rejected or can be printed, compared and sent back.
@@ -103,17 +106,17 @@ func FuzzJSONParts(f *testing.F) {
 	f.Add(` { "a" : [1, "]"], "b\"\u0041": {"c": ":"}, "a": null } `)
 	f.Add(`[[], {}, "\\", 1e3 ]`)
 	f.Fuzz(func(t *testing.T, text string) {
-		v, err := ParseJSON(JSONB, text)
+		v, err := json.ParseJSONB(text)
 		if err != nil {
 			return
 		}
 		// The input function writes the normal form without a tree.
 		want, wantErr := v.AppendJSONB(nil)
-		if got, err := parseJSONB(nil, text); err == nil && (wantErr != nil || got.S != string(want)) {
-			t.Errorf("%s is read as %s, want %s: %v", text, got.S, want, wantErr)
+		if got, err := json.Normalize(nil, text); err == nil && (wantErr != nil || got != string(want)) {
+			t.Errorf("%s is read as %s, want %s: %v", text, got, want, wantErr)
 		}
 		check := func(step, want string) {
-			if got, err := jsonAt(nil, trimSpace(text), []Datum{String(step)}, false); got != want || err != nil {
+			if got, err := jsonAt(nil, ascii.TrimSpace(text), []Datum{String(step)}, false); got != want || err != nil {
 				t.Errorf("%s of %s is %s, want %s: %v", step, text, got, want, err)
 			}
 		}

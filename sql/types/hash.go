@@ -5,6 +5,9 @@ import (
 	"math/bits"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // The hash constants, from wyhash.
@@ -54,7 +57,7 @@ func HashTo(h uint64, t *T, d Datum) uint64 {
 	case DecimalFamily:
 		return hashNumeric(h, d.Decimal())
 	case IntervalFamily:
-		days, micros := intervalSpan(d.Interval())
+		days, micros := datetime.IntervalSpan(d.Interval())
 		return mixHash(mixHash(h, uint64(days)), uint64(micros))
 	case ArrayFamily:
 		a := d.Array()
@@ -93,7 +96,7 @@ func HashTo(h uint64, t *T, d Datum) uint64 {
 // hashNumeric hashes a numeric without its trailing zeros.
 func hashNumeric(h uint64, d *apd.Decimal) uint64 {
 	if d.Form != apd.Finite {
-		return mixHash(h, uint64(int64(rankNumeric(d)))+hashPrime2)
+		return mixHash(h, uint64(int64(decimal.Rank(d)))+hashPrime2)
 	}
 	if d.Coeff.IsUint64() {
 		c, exponent := d.Coeff.Uint64(), int64(d.Exponent)

@@ -4,26 +4,16 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
-	"math/bits"
 	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/checked"
 )
 
-// trimSpace removes leading and trailing white space, as defined by C's isspace.
-func trimSpace(s string) string {
-	for s != "" && isSpace(s[0]) {
-		s = s[1:]
-	}
-	for s != "" && isSpace(s[len(s)-1]) {
-		s = s[:len(s)-1]
-	}
-	return s
-}
-
 func parseInteger(t *T, text string) (Datum, error) {
-	s, err := plainNumber(trimSpace(text))
+	s, err := plainNumber(ascii.TrimSpace(text))
 	if err != nil {
 		return DNull, outOfRange(t, text)
 	}
@@ -48,7 +38,7 @@ func parseInteger(t *T, text string) (Datum, error) {
 
 // parseOID parses an oid, which may also be written as a negative int4.
 func parseOID(t *T, text string) (Datum, error) {
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	v, err := strconv.ParseInt(s, 10, 64)
 	if err != nil && isOutOfRange(err) || err == nil && (v < math.MinInt32 || v > math.MaxUint32) {
 		return DNull, outOfRange(t, text)
@@ -102,38 +92,6 @@ func intOf(t *T, v int64) (Datum, error) {
 	return Datum{I: v}, nil
 }
 
-func addInt64(a, b int64) (int64, bool) {
-	c := a + b
-	return c, (c > a) == (b > 0)
-}
-
-func subInt64(a, b int64) (int64, bool) {
-	c := a - b
-	return c, (c < a) == (b > 0)
-}
-
-func mulInt64(a, b int64) (int64, bool) {
-	if a == 0 || b == 0 {
-		return 0, true
-	}
-	negative := (a < 0) != (b < 0)
-	hi, lo := bits.Mul64(absUint64(a), absUint64(b))
-	if hi != 0 {
-		return 0, false
-	}
-	if negative {
-		return -int64(lo), lo <= 1<<63
-	}
-	return int64(lo), lo <= math.MaxInt64
-}
-
-func absUint64(v int64) uint64 {
-	if v < 0 {
-		return uint64(-v)
-	}
-	return uint64(v)
-}
-
 // defineIntegers implements arithmetic for every combination of int2, int4 and int8, and their bitwise operators and
 // casts.
 func defineIntegers() {
@@ -167,7 +125,7 @@ func defineIntegers() {
 }
 
 func defineIntegerArithmetic(name string, t *T) {
-	checked := func(op func(a, b int64) (int64, bool)) EvalFunc {
+	orOverflow := func(op func(a, b int64) (int64, bool)) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
 			v, ok := op(a[0].I, a[1].I)
 			if !ok {
@@ -176,9 +134,9 @@ func defineIntegerArithmetic(name string, t *T) {
 			return intOf(t, v)
 		}
 	}
-	define(name+"pl", checked(addInt64))
-	define(name+"mi", checked(subInt64))
-	define(name+"mul", checked(mulInt64))
+	define(name+"pl", orOverflow(checked.Add))
+	define(name+"mi", orOverflow(checked.Subtract))
+	define(name+"mul", orOverflow(checked.Multiply))
 	define(name+"div", func(_ *Context, a []Datum) (Datum, error) {
 		switch a[1].I {
 		case 0:

@@ -9,6 +9,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/geometry"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 )
@@ -28,7 +30,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 	case DateOID:
 		return order.AppendUint32(b, uint32(dateToWire(d.I))), nil
 	case TimeTZOID:
-		micros, offset := unpackTimeTZ(d.I)
+		micros, offset := datetime.UnpackTimeTZ(d.I)
 		return order.AppendUint32(order.AppendUint64(b, uint64(micros)), uint32(int32(-offset))), nil
 	case TidOID:
 		return appendTIDBinary(b, d)
@@ -89,9 +91,9 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 
 func dateToWire(days int64) int32 {
 	switch days {
-	case InfiniteTime:
+	case datetime.Infinity:
 		return math.MaxInt32
-	case NegativeInfiniteTime:
+	case datetime.NegativeInfinity:
 		return math.MinInt32
 	}
 	return int32(days)
@@ -131,7 +133,7 @@ func appendNumericBinary(b []byte, d *apd.Decimal) []byte {
 		}
 	}
 	whole := len(text) - scale // the digits before the point; may be negative
-	weight, _ := floorDivide(int64(whole)+3, 4)
+	weight, _ := datetime.FloorDivide(int64(whole)+3, 4)
 	padFront := int(weight*4) - whole
 	group := func(i int) uint16 {
 		v := uint16(0)
@@ -275,23 +277,23 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		return dateFromWire(int32(order.Uint32(b)))
 	case TimeOID:
 		v := int64(order.Uint64(b))
-		if v < 0 || v > microsPerDay {
+		if v < 0 || v > datetime.MicrosPerDay {
 			return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "time out of range")
 		}
 		return Int(v), nil
 	case TimeTZOID:
 		v, west := int64(order.Uint64(b)), int32(order.Uint32(b[8:]))
-		if v < 0 || v > microsPerDay {
+		if v < 0 || v > datetime.MicrosPerDay {
 			return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "time out of range")
 		}
 		if west <= -16*3600 || west >= 16*3600 {
 			return DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
 		}
-		return packTimeTZ(v, int(-west)), nil
+		return TimeTZOf(v, int(-west)), nil
 	case TimestampOID, TimestampTZOID:
 		v := int64(order.Uint64(b))
-		if !isInfiniteTime(v) && !validTimestamp(v) {
-			return DNull, timestampOutOfRange()
+		if !datetime.IsInfinite(v) && !datetime.ValidTimestamp(v) {
+			return DNull, datetime.TimestampOutOfRange()
 		}
 		return Int(v), nil
 	case TidOID:
@@ -359,7 +361,7 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	case DecimalFamily:
 		return parseNumericBinary(b)
 	case IntervalFamily:
-		return IntervalOf(IntervalValue{
+		return IntervalOf(datetime.Interval{
 			Micros: int64(order.Uint64(b)), Days: int32(order.Uint32(b[8:])), Months: int32(order.Uint32(b[12:])),
 		}), nil
 	case ArrayFamily:
@@ -443,11 +445,11 @@ func validText(b []byte) error {
 func dateFromWire(v int32) (Datum, error) {
 	switch v {
 	case math.MaxInt32:
-		return Int(InfiniteTime), nil
+		return Int(datetime.Infinity), nil
 	case math.MinInt32:
-		return Int(NegativeInfiniteTime), nil
+		return Int(datetime.NegativeInfinity), nil
 	}
-	if days := int64(v); days >= minDate && days < endDate {
+	if days := int64(v); days >= datetime.MinDate && days < datetime.EndDate {
 		return Int(days), nil
 	}
 	return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "date out of range")
@@ -470,7 +472,7 @@ func parseNumericBinary(b []byte) (Datum, error) {
 	default:
 		return DNull, badBinary("invalid sign in external \"numeric\" value")
 	}
-	if scale > numericMaxScale {
+	if scale > decimal.MaxScale {
 		return DNull, badBinary("invalid scale in external \"numeric\" value")
 	}
 	if len(b) != groups*2 {
@@ -486,21 +488,21 @@ func parseNumericBinary(b []byte) (Datum, error) {
 	}
 	d := &apd.Decimal{Negative: sign == numericNegativeWire}
 	if groups > 0 {
-		if err := setCoefficient(d, string(text), ""); err != nil {
+		if err := decimal.SetCoefficient(d, string(text), ""); err != nil {
 			return DNull, err
 		}
 	}
 	exponent := (weight - int64(groups) + 1) * 4
 	if exponent > 0 {
-		scaleUp(&d.Coeff, exponent)
+		decimal.ScaleUp(&d.Coeff, exponent)
 		exponent = 0
 	}
 	d.Exponent = int32(exponent)
 	if -exponent > scale { // Digits beyond the scale are truncated.
-		d.Coeff.Quo(&d.Coeff, PowerOfTen(-exponent-scale))
+		d.Coeff.Quo(&d.Coeff, decimal.PowerOfTen(-exponent-scale))
 		d.Exponent = int32(-scale)
 	} else {
-		d = rescale(d, scale)
+		d = decimal.Rescale(d, scale)
 	}
 	d, err := checkedNumeric(d)
 	return Decimal(d), err

@@ -6,6 +6,9 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/json"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 	"github.com/cairndb/cairn/sql/types/xml"
 )
@@ -61,25 +64,26 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case ByteaOID:
 		return parseBytea(text)
 	case DateOID:
-		return parseDate(ctx, text)
+		return intResult(datetime.ParseDate(ctx.dates(), text))
 	case TimeOID:
-		return parseTime(ctx, text)
+		return intResult(datetime.ParseTime(ctx.dates(), text))
 	case TimeTZOID:
-		return parseTimeTZ(ctx, text)
+		return intResult(datetime.ParseTimeTZ(ctx.dates(), text))
 	case TimestampOID:
-		return parseTimestamp(ctx, text)
+		return intResult(datetime.ParseTimestamp(ctx.dates(), text))
 	case TimestampTZOID:
-		return parseTimestampTZ(ctx, text)
+		return intResult(datetime.ParseTimestampTZ(ctx.dates(), text))
 	case IntervalOID:
-		return parseInterval(ctx, text, t.Typmod)
+		return intervalResult(datetime.ParseInterval(ctx.dates(), text, t.Typmod))
 	case UUIDOID:
 		return parseUUID(text)
 	case XMLOID:
 		return parseXML(ctx, text)
 	case JSONOID:
-		return parseJSON(text)
+		return String(text), json.Validate(text)
 	case JSONBOID:
-		return parseJSONB(ctx, text)
+		normal, err := json.Normalize(ctx, text)
+		return String(normal), err
 	case TidOID:
 		return parseTID(text)
 	case PgLSNOID:
@@ -168,21 +172,21 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 	case Float8OID:
 		return appendFloat(b, ctx, d.Float(), 64)
 	case NumericOID:
-		return appendNumeric(b, d.Decimal())
+		return decimal.AppendText(b, d.Decimal())
 	case ByteaOID:
 		return appendBytea(b, ctx, d.S)
 	case DateOID:
-		return appendDate(b, ctx, d.I)
+		return datetime.AppendDate(b, ctx.dates(), d.I)
 	case TimeOID:
-		return appendTime(b, d.I)
+		return datetime.AppendTime(b, d.I)
 	case TimeTZOID:
-		return appendTimeTZ(b, d.I)
+		return datetime.AppendTimeTZ(b, d.I)
 	case TimestampOID:
-		return appendTimestamp(b, ctx, d.I)
+		return datetime.AppendTimestamp(b, ctx.dates(), d.I)
 	case TimestampTZOID:
-		return appendTimestampTZ(b, ctx, d.I)
+		return datetime.AppendTimestampTZ(b, ctx.dates(), d.I)
 	case IntervalOID:
-		return appendInterval(b, ctx, d.Interval())
+		return datetime.AppendInterval(b, ctx.dates(), d.Interval())
 	case XMLOID:
 		return append(b, xml.Output(d.S)...)
 	case UUIDOID:

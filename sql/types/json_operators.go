@@ -6,57 +6,22 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/json"
 )
-
-// mustJSON parses a stored value, which the input function has already validated.
-func mustJSON(text string) (*JSONValue, error) {
-	p := jsonParser{text: text, build: true}
-	return p.document()
-}
-
-// CheckJSONEscapes returns an error if a json value has a Unicode escape that cannot be converted to text. The input
-// function accepts such escapes, but the functions that decode strings refuse the whole value.
-func CheckJSONEscapes(text string) error {
-	if !strings.Contains(text, `\u`) {
-		return nil
-	}
-	p := jsonParser{text: text, decode: true}
-	_, err := p.document()
-	return err
-}
-
-// Field returns the last field of an object that has the given key, or nil.
-func (v *JSONValue) Field(key string) *JSONValue {
-	if v.Kind != JSONObject {
-		return nil
-	}
-	if v.unparsed > 0 && !v.searched { // Most objects are searched only once.
-		v.searched = true
-		if text := jsonbField(v.Raw, key); text != "" {
-			return new(lazyJSON(text, v.unparsed-1))
-		}
-		return nil
-	}
-	for i := len(v.parsed().Fields) - 1; i >= 0; i-- {
-		if v.Fields[i].Key == key {
-			return &v.Fields[i].Value
-		}
-	}
-	return nil
-}
 
 func defineJSON() {
 	for _, prefix := range []string{"json_", "jsonb_"} {
 		binary := prefix == "jsonb_"
 		for name, find := range map[string]func(ctx *Context, text string, key Datum) (string, error){
 			"object_field": func(_ *Context, text string, key Datum) (string, error) {
-				return jsonField(text, key.S, binary)
+				return json.Field(text, key.S, binary)
 			},
 			"array_element": func(_ *Context, text string, key Datum) (string, error) {
 				if binary && text[0] != '[' && text[0] != '{' && (key.I == 0 || key.I == -1) {
 					return text, nil // jsonb treats a scalar as an array of one element.
 				}
-				return jsonElement(text, key.I), nil
+				return json.Element(text, key.I), nil
 			},
 			"extract_path": func(ctx *Context, text string, key Datum) (string, error) {
 				return jsonAt(ctx, text, key.Array().Elems, binary)
@@ -64,11 +29,11 @@ func defineJSON() {
 		} {
 			extract := func(ctx *Context, a []Datum) (string, error) {
 				if !binary {
-					if err := CheckJSONEscapes(a[0].S); err != nil {
+					if err := json.CheckEscapes(a[0].S); err != nil {
 						return "", err
 					}
 				}
-				return find(ctx, trimSpace(a[0].S), a[1])
+				return find(ctx, ascii.TrimSpace(a[0].S), a[1])
 			}
 			define(prefix+name, func(ctx *Context, a []Datum) (Datum, error) {
 				part, err := extract(ctx, a)
@@ -93,13 +58,13 @@ func defineJSONBTests() {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			s, part := a[whole].S, a[1-whole].S
 			if s[0] == '[' && part[0] != '[' && part[0] != '{' {
-				return Bool(jsonbHasElement(ctx, s, part)), ctx.Interrupted()
+				return Bool(json.HasElement(ctx, s, part)), ctx.Interrupted()
 			}
-			return Bool(jsonbContains(ctx, s, part)), ctx.Interrupted()
+			return Bool(json.Contains(ctx, s, part)), ctx.Interrupted()
 		})
 	}
 	define("jsonb_exists", func(ctx *Context, a []Datum) (Datum, error) {
-		return Bool(jsonbHasKey(ctx, a[0].S, a[1].S)), ctx.Interrupted()
+		return Bool(json.HasKey(ctx, a[0].S, a[1].S)), ctx.Interrupted()
 	})
 	for name, all := range map[string]bool{"jsonb_exists_any": false, "jsonb_exists_all": true} {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
@@ -107,7 +72,7 @@ func defineJSONBTests() {
 				if err := ctx.Interrupted(); err != nil {
 					return DNull, err
 				}
-				if !key.Null && jsonbHasKey(ctx, a[0].S, key.S) != all {
+				if !key.Null && json.HasKey(ctx, a[0].S, key.S) != all {
 					return Bool(!all), ctx.Interrupted()
 				}
 			}
@@ -116,21 +81,10 @@ func defineJSONBTests() {
 	}
 }
 
-// jsonbHasKey reports whether key is a field of the object, a string in the array, or the string itself.
-func jsonbHasKey(ctx *Context, text, key string) bool {
-	if text[0] == '{' {
-		return jsonbField(text, key) != ""
-	}
-	quoted := string(AppendJSONString(nil, key))
-	return text == quoted || text[0] == '[' && jsonbHasElement(ctx, text, quoted)
-}
-
-func (v *JSONValue) isScalar() bool { return v.Kind < JSONArray }
-
 func defineJSONBChanges() {
-	change := func(f func(v *JSONValue, arg Datum) (*JSONValue, error)) EvalFunc {
+	change := func(f func(v *json.Value, arg Datum) (*json.Value, error)) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
-			v, err := f(OpenJSONB(a[0].S), a[1])
+			v, err := f(json.OpenJSONB(a[0].S), a[1])
 			if err != nil {
 				return DNull, err
 			}
@@ -138,58 +92,38 @@ func defineJSONBChanges() {
 			return String(string(b)), err
 		}
 	}
-	define("jsonb_concat", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
-		return concatenateJSON(v, OpenJSONB(arg.S)), nil
+	define("jsonb_concat", change(func(v *json.Value, arg Datum) (*json.Value, error) {
+		return json.Concatenate(v, json.OpenJSONB(arg.S)), nil
 	}))
-	define("jsonb_delete", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
-		return v.withoutKeys([]Datum{arg})
+	define("jsonb_delete", change(func(v *json.Value, arg Datum) (*json.Value, error) {
+		return withoutKeys(v, []Datum{arg})
 	}))
-	define("jsonb_delete_array", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+	define("jsonb_delete_array", change(func(v *json.Value, arg Datum) (*json.Value, error) {
 		if len(arg.Array().Dims) > 1 {
 			return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 		}
-		return v.withoutKeys(arg.Array().Elems)
+		return withoutKeys(v, arg.Array().Elems)
 	}))
-	define("jsonb_delete_idx", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
-		return v.withoutItem(arg.I)
+	define("jsonb_delete_idx", change(func(v *json.Value, arg Datum) (*json.Value, error) {
+		return v.WithoutItem(arg.I)
 	}))
-	define("jsonb_delete_path", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+	define("jsonb_delete_path", change(func(v *json.Value, arg Datum) (*json.Value, error) {
 		if len(arg.Array().Dims) > 1 {
 			return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 		}
-		if v.isScalar() {
+		if v.IsScalar() {
 			return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete path in scalar")
 		}
 		if len(v.Items) == 0 && len(v.Fields) == 0 {
 			return v, nil
 		}
-		return v.withoutPath(arg.Array().Elems, 1)
+		return withoutPath(v, arg.Array().Elems, 1)
 	}))
 }
 
-func concatenateJSON(v, w *JSONValue) *JSONValue {
-	if v.Kind == JSONObject && w.Kind == JSONObject {
-		return &JSONValue{Kind: JSONObject, Fields: slices.Concat(v.Fields, w.Fields)}
-	}
-	items := func(x *JSONValue) []JSONValue {
-		if x.Kind == JSONArray {
-			return x.Items
-		}
-		return []JSONValue{*x}
-	}
-	return &JSONValue{Kind: JSONArray, Items: slices.Concat(items(v), items(w))}
-}
-
-// emptyCopy returns an empty array or object with room for the children of v.
-func (v *JSONValue) emptyCopy() *JSONValue {
-	return &JSONValue{
-		Kind: v.Kind, Items: make([]JSONValue, 0, len(v.Items)), Fields: make([]JSONMember, 0, len(v.Fields)),
-	}
-}
-
 // withoutKeys removes fields or strings from v, and returns v.
-func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
-	if v.isScalar() {
+func withoutKeys(v *json.Value, keys []Datum) (*json.Value, error) {
+	if v.IsScalar() {
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete from scalar")
 	}
 	unwanted := make(map[string]bool, len(keys))
@@ -198,38 +132,21 @@ func (v *JSONValue) withoutKeys(keys []Datum) (*JSONValue, error) {
 			unwanted[k.S] = true
 		}
 	}
-	v.Fields = slices.DeleteFunc(v.Fields, func(f JSONMember) bool { return unwanted[f.Key] })
-	v.Items = slices.DeleteFunc(v.Items, func(e JSONValue) bool { return e.Kind == JSONString && unwanted[e.String] })
+	v.Fields = slices.DeleteFunc(v.Fields, func(f json.Member) bool { return unwanted[f.Key] })
+	v.Items = slices.DeleteFunc(v.Items, func(e json.Value) bool { return e.Kind == json.String && unwanted[e.String] })
 	return v, nil
 }
 
-// withoutItem removes an element from v, and returns v.
-func (v *JSONValue) withoutItem(i int64) (*JSONValue, error) {
-	switch {
-	case v.isScalar():
-		return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete from scalar")
-	case v.Kind == JSONObject:
-		return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete from object using integer index")
-	}
-	if i < 0 {
-		i += int64(len(v.Items))
-	}
-	if i >= 0 && i < int64(len(v.Items)) {
-		v.Items = slices.Delete(v.Items, int(i), int(i)+1)
-	}
-	return v, nil
-}
-
-func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) {
+func withoutPath(v *json.Value, path []Datum, position int) (*json.Value, error) {
 	if len(path) > 0 && path[0].Null {
 		return nil, pgerror.Newf(pgerror.NullValueNotAllowed, "path element at position %d is null", position)
 	}
-	if len(path) == 0 || v.isScalar() {
+	if len(path) == 0 || v.IsScalar() {
 		return v, nil
 	}
-	r := v.emptyCopy()
+	r := v.EmptyCopy()
 	index := int64(-1)
-	if v.Kind == JSONArray {
+	if v.Kind == json.Array {
 		i, err := strconv.ParseInt(strings.TrimLeft(path[0].S, " \t\n\v\f\r"), 10, 32)
 		if err != nil {
 			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
@@ -241,11 +158,11 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 	}
 	// keep returns the replacement for the element x that path[0] selects: nil if x is the element to delete, and
 	// otherwise x with the rest of the path deleted from it.
-	keep := func(x *JSONValue) (*JSONValue, error) {
+	keep := func(x *json.Value) (*json.Value, error) {
 		if len(path) == 1 {
 			return nil, nil
 		}
-		return x.parsed().withoutPath(path[1:], position+1)
+		return withoutPath(x.Parsed(), path[1:], position+1)
 	}
 	for i := range v.Items {
 		item := &v.Items[i]
@@ -269,7 +186,7 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 			}
 		}
 		if value != nil {
-			r.Fields = append(r.Fields, JSONMember{f.Key, *value})
+			r.Fields = append(r.Fields, json.Member{Key: f.Key, Value: *value})
 		}
 	}
 	return r, nil
@@ -277,17 +194,17 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 
 func defineJSONBCasts() {
 	kinds := [...]string{"null", "string", "numeric", "boolean", "array", "object"}
-	scalar := func(t *T, kind JSONKind, d Datum) (*JSONValue, error) {
-		v, err := mustJSON(d.S)
-		if err == nil && v.Kind != kind && v.Kind != JSONNull {
+	scalar := func(t *T, kind json.Kind, d Datum) (*json.Value, error) {
+		v, err := json.Parse(d.S)
+		if err == nil && v.Kind != kind && v.Kind != json.Null {
 			err = pgerror.Newf(pgerror.InvalidParameterValue, "cannot cast jsonb %s to type %s",
 				kinds[v.Kind], t.SQLName)
 		}
 		return v, err
 	}
 	define("jsonb_bool", func(_ *Context, a []Datum) (Datum, error) {
-		v, err := scalar(Boolean, JSONBoolean, a[0])
-		if err != nil || v.Kind == JSONNull {
+		v, err := scalar(Boolean, json.Boolean, a[0])
+		if err != nil || v.Kind == json.Null {
 			return DNull, err
 		}
 		return Bool(v.Bool), nil
@@ -297,8 +214,8 @@ func defineJSONBCasts() {
 		"jsonb_float8": Float8,
 	} {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
-			v, err := scalar(t, JSONNumber, a[0])
-			if err != nil || v.Kind == JSONNull {
+			v, err := scalar(t, json.Number, a[0])
+			if err != nil || v.Kind == json.Null {
 				return DNull, err
 			}
 			if t.Family == FloatFamily {
@@ -312,4 +229,33 @@ func defineJSONBCasts() {
 			return Int(n), err
 		})
 	}
+}
+
+// jsonAt returns the text at a path of keys and indexes, or "" if there is none.
+func jsonAt(ctx *Context, s string, path []Datum, binary bool) (_ string, err error) {
+	for _, step := range path {
+		if err := ctx.Interrupted(); err != nil {
+			return "", err
+		}
+		if step.Null || s == "" {
+			return "", err
+		}
+		if s[0] != '[' {
+			s, err = json.Field(s, step.S, binary)
+		} else if i, invalid := strconv.ParseInt(strings.TrimLeft(step.S, " \t\n\v\f\r"), 10, 32); invalid == nil {
+			s = json.Element(s, i)
+		} else {
+			s = ""
+		}
+	}
+	return s, err
+}
+
+// jsonAsText converts a value's JSON text as ->> does. A string is unquoted, and null or a missing value becomes NULL.
+func jsonAsText(s string) (Datum, error) {
+	if s == "" || s == "null" {
+		return DNull, nil
+	}
+	text, err := json.Unquote(s)
+	return String(text), err
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // pathMethodTypes has the result type of each jsonpath method that converts a value.
@@ -38,28 +40,28 @@ func (p *pathItem) resultType() (*T, error) {
 }
 
 // convert implements the methods that convert a scalar to a number, a boolean or a string.
-func (p *pathItem) convert(ctx *Context, v *JSONValue) (*JSONValue, error) {
+func (p *pathItem) convert(ctx *Context, v *json.Value) (*json.Value, error) {
 	t, err := p.resultType()
 	if err != nil {
 		return nil, err
 	}
-	accepted := v.Kind == JSONNumber || v.Kind == JSONString && v.datetime == nil
+	accepted := v.Kind == json.Number || v.Kind == json.String && v.Typed == nil
 	kinds := "string or numeric"
 	switch t {
 	case Boolean:
-		accepted, kinds = accepted || v.Kind == JSONBoolean, "boolean, string, or numeric"
+		accepted, kinds = accepted || v.Kind == json.Boolean, "boolean, string, or numeric"
 	case Text:
-		accepted, kinds = v.isScalar() && v.Kind != JSONNull, "boolean, string, numeric, or datetime"
+		accepted, kinds = v.IsScalar() && v.Kind != json.Null, "boolean, string, numeric, or datetime"
 	}
 	if !accepted {
 		return nil, pathFailure(pgerror.NonNumericJSONItem,
 			"jsonpath item method .%s() can only be applied to a %s value", p.text, kinds)
 	}
 	text := v.Raw
-	if v.Kind == JSONString {
+	if v.Kind == json.String {
 		text = v.String
 	}
-	d, err := parsePathScalar(ctx, t, text, v.Kind == JSONNumber)
+	d, err := parsePathScalar(ctx, t, text, v.Kind == json.Number)
 	switch {
 	case IsInputError(err):
 		return nil, pathFailure(pgerror.NonNumericJSONItem,
@@ -77,10 +79,10 @@ func (p *pathItem) convert(ctx *Context, v *JSONValue) (*JSONValue, error) {
 	case t != Float8 || math.IsInf(d.Float(), 0) || math.IsNaN(d.Float()):
 		return nil, pathFailure(pgerror.NonNumericJSONItem,
 			"NaN or Infinity is not allowed for jsonpath item method .%s()", p.text)
-	case v.Kind == JSONNumber:
+	case v.Kind == json.Number:
 		return v, nil
 	}
-	number, err := decimalFromText(strconv.FormatFloat(d.Float(), 'g', 15, 64))
+	number, err := decimal.FromText(strconv.FormatFloat(d.Float(), 'g', 15, 64))
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +95,7 @@ func parsePathScalar(ctx *Context, t *T, text string, isNumber bool) (Datum, err
 	case isNumber && t == Boolean:
 		return parseInteger(Int4, text)
 	case isNumber && (t == Int4 || t == Int8):
-		d, err := decimalFromText(text)
+		d, err := decimal.FromText(text)
 		if err != nil {
 			return DNull, err
 		}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // PathDatetime is the result of jsonpath's datetime() method: a date, time, timetz, timestamp or timestamptz.
@@ -36,11 +38,11 @@ var isoFormats = func() []string {
 }()
 
 // datetime implements the datetime() method, whose optional format is p.left, and the methods for single types.
-func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) datetime(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	switch {
 	case readPathDatetime == nil:
 		return pgerror.Unsupported("jsonpath item method .datetime()")
-	case v.Kind != JSONString || v.datetime != nil:
+	case v.Kind != json.String || v.Typed != nil:
 		return pathFailure(pgerror.InvalidJSONDatetime,
 			"jsonpath item method .%s() can only be applied to a string", p.text)
 	}
@@ -56,7 +58,7 @@ func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 				return err
 			}
 			v = stringValue(m.String())
-			v.datetime = m
+			v.Typed = m
 			return r.follow(p, v, found)
 		}
 		if cause, ok := errors.AsType[*pgerror.Error](err); ok && p.left != nil {
@@ -122,7 +124,7 @@ func (r *pathRun) convertDatetime(p *pathItem, m *PathDatetime, text string) (*P
 		return nil, err
 	}
 	if t.OID == TimestampTZOID && !hasZone(m.Type) {
-		out.Offset = offsetAt(r.ctx.location(), out.Value.I)
+		out.Offset = datetime.OffsetAt(r.ctx.Zone(), out.Value.I)
 	}
 	return out, nil
 }
@@ -141,5 +143,8 @@ func (m *PathDatetime) String() string {
 	return text
 }
 
-// Datetime returns the date or time for which a string in the result of a path stands, or nil.
-func (v *JSONValue) Datetime() *PathDatetime { return v.datetime }
+// PathDatetimeOf returns the result of jsonpath's datetime() method that an item stands for, or nil.
+func PathDatetimeOf(v *json.Value) *PathDatetime {
+	m, _ := v.Typed.(*PathDatetime)
+	return m
+}

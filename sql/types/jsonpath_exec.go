@@ -7,6 +7,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/json"
 	"github.com/cairndb/cairn/sql/types/regex"
 )
 
@@ -23,7 +25,7 @@ type PathVariables struct {
 // search and sets failed instead of being returned. useZone permits comparisons between values with and without a time
 // zone, which otherwise fail with 0A000. The Items and Fields of the results are not meaningful.
 func QueryJSONPath(ctx *Context, useZone bool, target, path string, vars PathVariables, silent bool) (
-	found []*JSONValue, failed bool, err error,
+	found []*json.Value, failed bool, err error,
 ) {
 	p, err := compileJSONPath(ctx, path)
 	if err != nil {
@@ -32,24 +34,24 @@ func QueryJSONPath(ctx *Context, useZone bool, target, path string, vars PathVar
 	return runJSONPath(&pathRun{ctx: ctx, useZone: useZone, path: p}, target, vars, silent)
 }
 
-var noVariables = &JSONValue{Kind: JSONObject, Raw: "{}"}
+var noVariables = &json.Value{Kind: json.Object, Raw: "{}"}
 
 func runJSONPath(
 	r *pathRun, target string, vars PathVariables, silent bool,
-) (found []*JSONValue, failed bool, err error) {
+) (found []*json.Value, failed bool, err error) {
 	p := r.path
-	root := new(lazyJSON(target, lazyLevels))
+	root := new(json.Lazy(target, json.LazyLevels))
 	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
 	r.vars, r.silent = noVariables, silent
 	if vars.JSON != noVariables.Raw {
-		r.vars = new(lazyJSON(vars.JSON, lazyLevels))
+		r.vars = new(json.Lazy(vars.JSON, json.LazyLevels))
 	}
-	if r.vars.Kind != JSONObject {
+	if r.vars.Kind != json.Object {
 		return nil, false, pgerror.New(pgerror.InvalidParameterValue, "\"vars\" argument is not an object").
 			WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.")
 	}
-	for name, datetime := range vars.Datetimes {
-		r.vars.parsed().Field(name).datetime = datetime
+	for name, value := range vars.Datetimes {
+		r.vars.Parsed().Field(name).Typed = value
 	}
 	err = r.run(p.root, root, p.lax, &r.results)
 	found = r.results
@@ -91,9 +93,9 @@ func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent
 	}
 	if len(found) == 1 {
 		switch found[0].Kind {
-		case JSONBoolean:
+		case json.Boolean:
 			return Bool(found[0].Bool), nil
-		case JSONNull:
+		case json.Null:
 			return DNull, nil
 		}
 	}
@@ -136,7 +138,7 @@ type pathRun struct {
 	path                *jsonPath
 	ctx                 *Context
 	useZone             bool
-	root, current, vars *JSONValue
+	root, current, vars *json.Value
 	// lax is set while structural errors, such as a missing key, are ignored. That is the case in lax mode, and also in
 	// strict mode for the accessors that follow .**. Automatic wrapping and unwrapping of arrays depends on path.lax
 	// instead, which never changes.
@@ -144,8 +146,8 @@ type pathRun struct {
 	// silent is set while a pathError is suppressed, which it always is within a predicate.
 	silent bool
 	// onlyExistence is the list of values of which the caller or exists() only asks whether it is empty, or nil.
-	onlyExistence *[]*JSONValue
-	results       []*JSONValue
+	onlyExistence *[]*json.Value
+	results       []*json.Value
 	size          int64 // the length of the innermost subscripted array
 	objects       int64 // the number of objects that keyvalue() has assigned an ID
 	// foundBytes is the memory of the values in the result and in the operands that are being evaluated.
@@ -153,18 +155,18 @@ type pathRun struct {
 }
 
 // follow passes v to the node after p, or adds it to found if there is none.
-func (r *pathRun) follow(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) follow(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	return r.step(p.next, v, r.path.lax, found)
 }
 
-func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
+func (r *pathRun) step(next *pathItem, v *json.Value, unwrap bool, found *[]*json.Value) error {
 	if next == nil {
 		*found = append(*found, v)
 		if found == r.onlyExistence {
 			return errFound
 		}
 		const valueBytes, pairBytes = 128, 512
-		if r.foundBytes += valueBytes; v.isScalar() {
+		if r.foundBytes += valueBytes; v.IsScalar() {
 			r.foundBytes += int64(len(v.Raw))
 		} else if v.Raw == "" {
 			// A container without source text is a new {key, value, id} object from keyvalue(), so count its memory
@@ -189,7 +191,7 @@ func (r *pathRun) structural(code, format string, args ...any) error {
 }
 
 // run evaluates p on v. If unwrap is set, an accessor that does not apply to arrays is applied to each element instead.
-func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
+func (r *pathRun) run(p *pathItem, v *json.Value, unwrap bool, found *[]*json.Value) error {
 	if err := r.ctx.Interrupted(); err != nil {
 		return err
 	}
@@ -223,8 +225,8 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 		return r.deep(p, v, found)
 	case pathAnyIndex:
 		switch {
-		case v.Kind == JSONArray:
-			return r.each(v, func(e *JSONValue) error { return r.step(p.next, e, r.path.lax, found) })
+		case v.Kind == json.Array:
+			return r.each(v, func(e *json.Value) error { return r.step(p.next, e, r.path.lax, found) })
 		case r.path.lax:
 			return r.follow(p, v, found)
 		}
@@ -233,12 +235,12 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 	case pathIndexes:
 		return r.subscript(p, v, found)
 	}
-	if unwrap && v.Kind == JSONArray && !(p.kind == pathMethod && (p.text == "type" || p.text == "size")) {
-		return r.each(v, func(e *JSONValue) error { return r.run(p, e, false, found) })
+	if unwrap && v.Kind == json.Array && !(p.kind == pathMethod && (p.text == "type" || p.text == "size")) {
+		return r.each(v, func(e *json.Value) error { return r.run(p, e, false, found) })
 	}
 	switch p.kind {
 	case pathKey:
-		if v.Kind != JSONObject {
+		if v.Kind != json.Object {
 			return r.structural(pgerror.JSONMemberNotFound, "jsonpath member accessor can only be applied to an object")
 		}
 		if field := v.Field(p.text); field != nil {
@@ -246,11 +248,11 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 		}
 		return r.structural(pgerror.JSONMemberNotFound, "JSON object does not contain key \"%s\"", p.text)
 	case pathAnyKey:
-		if v.Kind != JSONObject {
+		if v.Kind != json.Object {
 			return r.structural(pgerror.JSONObjectNotFound,
 				"jsonpath wildcard member accessor can only be applied to an object")
 		}
-		return r.each(v, func(e *JSONValue) error { return r.step(p.next, e, r.path.lax, found) })
+		return r.each(v, func(e *json.Value) error { return r.step(p.next, e, r.path.lax, found) })
 	case pathFilter:
 		current := r.current
 		r.current = v
@@ -264,8 +266,8 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 }
 
 // each calls f for each element of an array or each value of an object.
-func (r *pathRun) each(v *JSONValue, f func(*JSONValue) error) error {
-	for i := range v.parsed().Items {
+func (r *pathRun) each(v *json.Value, f func(*json.Value) error) error {
+	for i := range v.Parsed().Items {
 		if err := f(&v.Items[i]); err != nil {
 			return err
 		}
@@ -278,7 +280,7 @@ func (r *pathRun) each(v *JSONValue, f func(*JSONValue) error) error {
 	return nil
 }
 
-func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) deep(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	lax := r.lax
 	r.lax = true
 	defer func() { r.lax = lax }()
@@ -286,7 +288,7 @@ func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 		err := r.follow(p, v, found)
 		// PostgreSQL's jsonpath_exec.c forgets a suppressed error for a container itself, and goes on to its contents.
 		_, soft := errors.AsType[pathError](err)
-		isForgotten := soft && r.silent && !v.isScalar()
+		isForgotten := soft && r.silent && !v.IsScalar()
 		if err != nil && !isForgotten {
 			return err
 		}
@@ -294,12 +296,12 @@ func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	return r.descend(p, v, 1, found)
 }
 
-func (r *pathRun) descend(p *pathItem, v *JSONValue, level int64, found *[]*JSONValue) error {
+func (r *pathRun) descend(p *pathItem, v *json.Value, level int64, found *[]*json.Value) error {
 	if err := r.ctx.Interrupted(); err != nil || level > p.last {
 		return err
 	}
-	return r.each(v, func(e *JSONValue) error {
-		leaves := p.first == deepest && p.last == deepest && e.isScalar()
+	return r.each(v, func(e *json.Value) error {
+		leaves := p.first == deepest && p.last == deepest && e.IsScalar()
 		if level >= p.first || leaves {
 			if err := r.step(p.next, e, r.path.lax, found); err != nil {
 				return err
@@ -309,15 +311,15 @@ func (r *pathRun) descend(p *pathItem, v *JSONValue, level int64, found *[]*JSON
 	})
 }
 
-func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
-	if v.Kind != JSONArray && !r.path.lax {
+func (r *pathRun) subscript(p *pathItem, v *json.Value, found *[]*json.Value) error {
+	if v.Kind != json.Array && !r.path.lax {
 		return r.structural(pgerror.JSONArrayNotFound, "jsonpath array accessor can only be applied to an array")
 	}
 	size := r.size
 	defer func() { r.size = size }()
 	count := int64(1)
-	if v.Kind == JSONArray {
-		count = int64(len(v.parsed().Items))
+	if v.Kind == json.Array {
+		count = int64(len(v.Parsed().Items))
 	}
 	for _, index := range p.indexes {
 		r.size = count
@@ -336,7 +338,7 @@ func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) erro
 		}
 		for i := max(from, 0); i <= min(to, count-1); i++ {
 			e := v
-			if v.Kind == JSONArray {
+			if v.Kind == json.Array {
 				e = &v.Items[i]
 			}
 			if err := r.follow(p, e, found); err != nil {
@@ -347,22 +349,22 @@ func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) erro
 	return nil
 }
 
-func (r *pathRun) index(p *pathItem, v *JSONValue) (int64, error) {
+func (r *pathRun) index(p *pathItem, v *json.Value) (int64, error) {
 	defer r.dropOperands(r.foundBytes)
-	var found []*JSONValue
+	var found []*json.Value
 	if err := r.run(p, v, r.path.lax, &found); err != nil {
 		return 0, err
 	}
-	if len(found) != 1 || found[0].Kind != JSONNumber {
+	if len(found) != 1 || found[0].Kind != json.Number {
 		return 0, pathFailure(pgerror.InvalidJSONSubscript, "jsonpath array subscript is not a single numeric value")
 	}
-	d, err := decimalFromText(found[0].Raw)
+	d, err := decimal.FromText(found[0].Raw)
 	if err != nil {
 		return 0, err
 	}
 	whole := new(apd.Decimal).Set(d)
 	if whole.Exponent < 0 { // Truncate toward zero.
-		whole.Coeff.Quo(&whole.Coeff, PowerOfTen(int64(-whole.Exponent)))
+		whole.Coeff.Quo(&whole.Coeff, decimal.PowerOfTen(int64(-whole.Exponent)))
 		whole.Exponent = 0
 	}
 	n, err := NumericToInt(Int4, whole)
@@ -373,22 +375,22 @@ func (r *pathRun) index(p *pathItem, v *JSONValue) (int64, error) {
 }
 
 // sequence evaluates an operand. In lax mode, arrays are replaced by their elements.
-func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
-	var found []*JSONValue
+func (r *pathRun) sequence(p *pathItem, v *json.Value) ([]*json.Value, error) {
+	var found []*json.Value
 	if err := r.run(p, v, r.path.lax, &found); err != nil || !r.path.lax {
 		return found, err
 	}
-	if len(found) == 1 && found[0].Kind != JSONArray {
+	if len(found) == 1 && found[0].Kind != json.Array {
 		return found, nil
 	}
-	var flat []*JSONValue
+	var flat []*json.Value
 	for _, e := range found {
-		if e.Kind != JSONArray {
+		if e.Kind != json.Array {
 			flat = append(flat, e)
 			continue
 		}
 		const pointerBytes = 16 // Each pointer takes 8 bytes, and append may allocate twice the capacity needed.
-		r.foundBytes += pointerBytes * int64(len(e.parsed().Items))
+		r.foundBytes += pointerBytes * int64(len(e.Parsed().Items))
 		if err := r.ctx.Reserve(r.foundBytes); err != nil {
 			return nil, err
 		}
@@ -399,24 +401,24 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 	return flat, nil
 }
 
-func (r *pathRun) number(p *pathItem, v *JSONValue, side, operator string) (*apd.Decimal, error) {
+func (r *pathRun) number(p *pathItem, v *json.Value, side, operator string) (*apd.Decimal, error) {
 	defer r.dropOperands(r.foundBytes)
 	operand, err := r.sequence(p, v)
 	if err != nil {
 		return nil, err
 	}
-	if len(operand) != 1 || operand[0].Kind != JSONNumber {
+	if len(operand) != 1 || operand[0].Kind != json.Number {
 		return nil, pathFailure(pgerror.SingletonJSONItemRequired,
 			"%s operand of jsonpath operator %s is not a single numeric value", side, operator)
 	}
-	return decimalFromText(operand[0].Raw)
+	return decimal.FromText(operand[0].Raw)
 }
 
 var pathOperators = map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
 	"+": AddNumeric, "-": SubtractNumeric, "*": MultiplyNumeric, "/": DivideNumeric, "%": ModuloNumeric,
 }
 
-func (r *pathRun) arithmetic(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) arithmetic(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	left, err := r.number(p.left, v, "left", p.text)
 	if err != nil {
 		return err
@@ -432,13 +434,13 @@ func (r *pathRun) arithmetic(p *pathItem, v *JSONValue, found *[]*JSONValue) err
 	return r.follow(p, numberValue(result), found)
 }
 
-func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) sign(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	operand, err := r.sequence(p.left, v)
 	if err != nil {
 		return err
 	}
 	for _, e := range operand {
-		if e.Kind != JSONNumber {
+		if e.Kind != json.Number {
 			if found == r.onlyExistence && p.next == nil {
 				continue
 			}
@@ -446,7 +448,7 @@ func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 				"operand of unary jsonpath operator %s is not a numeric value", p.text)
 		}
 		if p.text == "-" {
-			d, err := decimalFromText(e.Raw)
+			d, err := decimal.FromText(e.Raw)
 			if err != nil {
 				return err
 			}
@@ -459,14 +461,14 @@ func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	return nil
 }
 
-func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+func (r *pathRun) method(p *pathItem, v *json.Value, found *[]*json.Value) error {
 	switch p.text {
 	case "type":
-		return r.follow(p, stringValue(v.typeName()), found)
+		return r.follow(p, stringValue(pathTypeName(v)), found)
 	case "size":
 		size := 1
-		if v.Kind == JSONArray {
-			size = len(v.parsed().Items)
+		if v.Kind == json.Array {
+			size = len(v.Parsed().Items)
 		} else if !r.path.lax {
 			return r.structural(pgerror.JSONArrayNotFound,
 				"jsonpath item method .size() can only be applied to an array")
@@ -483,11 +485,11 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 		}
 		return r.follow(p, converted, found)
 	}
-	if v.Kind != JSONNumber {
+	if v.Kind != json.Number {
 		return pathFailure(pgerror.NonNumericJSONItem,
 			"jsonpath item method .%s() can only be applied to a numeric value", p.text)
 	}
-	d, err := decimalFromText(v.Raw)
+	d, err := decimal.FromText(v.Raw)
 	if err != nil {
 		return err
 	}
@@ -499,11 +501,11 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	default: // floor and ceiling
 		whole := new(apd.Decimal).Set(d)
 		if whole.Exponent < 0 {
-			whole.Coeff.Quo(&whole.Coeff, PowerOfTen(int64(-whole.Exponent)))
+			whole.Coeff.Quo(&whole.Coeff, decimal.PowerOfTen(int64(-whole.Exponent)))
 			whole.Exponent = 0
 		}
 		step := int64(0)
-		if cut := CompareNumeric(d, whole); cut < 0 && p.text == "floor" {
+		if cut := decimal.Compare(d, whole); cut < 0 && p.text == "floor" {
 			step = -1
 		} else if cut > 0 && p.text == "ceiling" {
 			step = 1
@@ -520,8 +522,8 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 
 // keyValue implements keyvalue(), which yields an object {key, value, id} for each member. id identifies the containing
 // object.
-func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
-	if v.Kind != JSONObject {
+func (r *pathRun) keyValue(p *pathItem, v *json.Value, found *[]*json.Value) error {
+	if v.Kind != json.Object {
 		return pathFailure(pgerror.JSONObjectNotFound,
 			"jsonpath item method .keyvalue() can only be applied to an object")
 	}
@@ -530,8 +532,8 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 		r.objects++
 		id = r.objects
 	}
-	for i := range v.parsed().Fields {
-		pair := &JSONValue{Kind: JSONObject, Fields: []JSONMember{
+	for i := range v.Parsed().Fields {
+		pair := &json.Value{Kind: json.Object, Fields: []json.Member{
 			{Key: "id", Value: *numberValue(NumericFromInt(id))}, {Key: "key", Value: *stringValue(v.Fields[i].Key)},
 			{Key: "value", Value: v.Fields[i].Value}}}
 		if err := r.follow(p, pair, found); err != nil {
@@ -542,7 +544,7 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 }
 
 // test evaluates a predicate.
-func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
+func (r *pathRun) test(p *pathItem, v *json.Value) (truth, error) {
 	defer r.dropOperands(r.foundBytes)
 	silent := r.silent
 	r.silent = true
@@ -575,8 +577,8 @@ func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
 }
 
 // exists evaluates exists(p). In lax mode, it stops at the first value.
-func (r *pathRun) exists(p *pathItem, v *JSONValue) (truth, error) {
-	var found []*JSONValue
+func (r *pathRun) exists(p *pathItem, v *json.Value) (truth, error) {
+	var found []*json.Value
 	outer := r.onlyExistence
 	if r.path.lax {
 		r.onlyExistence = &found
@@ -594,13 +596,13 @@ func (r *pathRun) exists(p *pathItem, v *JSONValue) (truth, error) {
 
 // compare tests each pair of values of the two operands. In lax mode, the first true pair decides the result. In strict
 // mode, any unknown pair does.
-func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
+func (r *pathRun) compare(p *pathItem, v *json.Value) (truth, error) {
 	left, err := r.sequence(p.left, v)
-	right := []*JSONValue{nil}
+	right := []*json.Value{nil}
 	switch {
 	case err != nil || p.right == nil:
 	case p.kind == pathStartsWith: // An array is not unwrapped here.
-		var prefix []*JSONValue
+		var prefix []*json.Value
 		err = r.run(p.right, v, false, &prefix)
 		right = prefix
 	default:
@@ -644,15 +646,15 @@ var pathComparisons = map[string]func(order int) bool{
 }
 
 // holds evaluates a comparison for one pair of values.
-func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
+func (r *pathRun) holds(p *pathItem, x, y *json.Value) (truth, error) {
 	switch p.kind {
 	case pathStartsWith:
-		if x.Kind != JSONString || y.Kind != JSONString {
+		if x.Kind != json.String || y.Kind != json.String {
 			return isUnknown, nil
 		}
 		return truthOf(strings.HasPrefix(x.String, y.String)), nil
 	case pathLikeRegex:
-		if x.Kind != JSONString {
+		if x.Kind != json.String {
 			return isUnknown, nil
 		}
 		options := pathExpressionOptions(p.flags)
@@ -667,70 +669,70 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		return truthOf(found), err
 	}
 	switch {
-	case x.Kind != y.Kind && (x.Kind == JSONNull || y.Kind == JSONNull):
+	case x.Kind != y.Kind && (x.Kind == json.Null || y.Kind == json.Null):
 		return truthOf(p.text == "!="), nil
-	case x.Kind != y.Kind || !x.isScalar():
+	case x.Kind != y.Kind || !x.IsScalar():
 		return isUnknown, nil
 	}
 	c := 0
 	switch x.Kind {
-	case JSONString:
-		if c = strings.Compare(x.String, y.String); x.datetime != nil || y.datetime != nil {
-			order, ok, err := r.compareDatetimes(x.datetime, y.datetime)
+	case json.String:
+		if c = strings.Compare(x.String, y.String); x.Typed != nil || y.Typed != nil {
+			order, ok, err := r.compareDatetimes(PathDatetimeOf(x), PathDatetimeOf(y))
 			if !ok {
 				return isUnknown, err
 			}
 			c = order
 		}
-	case JSONBoolean:
+	case json.Boolean:
 		c = int(bit(x.Bool)) - int(bit(y.Bool))
-	case JSONNumber:
-		a, err := decimalFromText(x.Raw)
+	case json.Number:
+		a, err := decimal.FromText(x.Raw)
 		if err != nil {
 			return isUnknown, err
 		}
-		b, err := decimalFromText(y.Raw)
+		b, err := decimal.FromText(y.Raw)
 		if err != nil {
 			return isUnknown, err
 		}
-		c = CompareNumeric(a, b)
+		c = decimal.Compare(a, b)
 	}
 	return truthOf(pathComparisons[p.text](c)), nil
 }
 
-func (p *pathItem) literal() *JSONValue {
+func (p *pathItem) literal() *json.Value {
 	switch p.kind {
 	case pathString:
 		return stringValue(p.text)
 	case pathNumber:
-		return &JSONValue{Kind: JSONNumber, Raw: p.text}
+		return &json.Value{Kind: json.Number, Raw: p.text}
 	case pathBool:
 		return truthValue(truthOf(p.text == "true"))
 	}
 	return truthValue(isUnknown)
 }
 
-func truthValue(t truth) *JSONValue {
+func truthValue(t truth) *json.Value {
 	switch t {
 	case isTrue:
-		return &JSONValue{Kind: JSONBoolean, Raw: "true", Bool: true}
+		return &json.Value{Kind: json.Boolean, Raw: "true", Bool: true}
 	case isFalse:
-		return &JSONValue{Kind: JSONBoolean, Raw: "false"}
+		return &json.Value{Kind: json.Boolean, Raw: "false"}
 	}
-	return &JSONValue{Kind: JSONNull, Raw: "null"}
+	return &json.Value{Kind: json.Null, Raw: "null"}
 }
 
-func stringValue(s string) *JSONValue {
-	return &JSONValue{Kind: JSONString, Raw: string(AppendJSONString(nil, s)), String: s}
+func stringValue(s string) *json.Value {
+	return &json.Value{Kind: json.String, Raw: string(json.AppendString(nil, s)), String: s}
 }
 
-func numberValue(d *apd.Decimal) *JSONValue {
-	return &JSONValue{Kind: JSONNumber, Raw: string(appendNumeric(nil, d))}
+func numberValue(d *apd.Decimal) *json.Value {
+	return &json.Value{Kind: json.Number, Raw: string(decimal.AppendText(nil, d))}
 }
 
-func (v *JSONValue) typeName() string {
-	if v.datetime != nil {
-		return v.datetime.Type.SQLName
+func pathTypeName(v *json.Value) string {
+	if v.Typed != nil {
+		return PathDatetimeOf(v).Type.SQLName
 	}
 	return v.Kind.String()
 }

@@ -3,6 +3,8 @@ package types
 import (
 	"strconv"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // priority returns the precedence of an operation.
@@ -44,7 +46,7 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 	case pathNull:
 		b = append(b, "null"...)
 	case pathString:
-		b = AppendJSONString(b, p.text)
+		b = json.AppendString(b, p.text)
 	case pathNumber:
 		if p.next != nil {
 			b = append(append(append(b, '('), p.text...), ')')
@@ -58,9 +60,9 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 	case pathCurrent:
 		b = append(b, '@')
 	case pathVariable:
-		b = AppendJSONString(append(b, '$'), p.text)
+		b = json.AppendString(append(b, '$'), p.text)
 	case pathKey:
-		b = AppendJSONString(dot(b), p.text)
+		b = json.AppendString(dot(b), p.text)
 	case pathAnyKey:
 		b = append(dot(b), '*')
 	case pathDeep:
@@ -80,7 +82,7 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 	case pathMethod:
 		b = append(append(append(b, '.'), p.text...), '(')
 		if p.left != nil {
-			b = AppendJSONString(b, p.left.text)
+			b = json.AppendString(b, p.left.text)
 		}
 		b = append(append(b, strings.Join(p.modifiers, ",")...), ')')
 	case pathNot:
@@ -93,7 +95,7 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 		b = enclose(b, func(b []byte) []byte { return operand(append(b, p.text...), p.left) })
 	case pathLikeRegex:
 		b = enclose(b, func(b []byte) []byte {
-			b = AppendJSONString(append(operand(b, p.left), " like_regex "...), p.text)
+			b = json.AppendString(append(operand(b, p.left), " like_regex "...), p.text)
 			if p.flags != "" {
 				b = append(append(append(b, ` flag "`...), p.flags...), '"')
 			}

@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/regex"
 )
 
@@ -141,7 +143,7 @@ func (p *pathParser) syntax() {
 	near := p.token.raw
 	switch p.token.kind {
 	case 'i':
-		if near = ""; p.at < len(p.text) && isSpace(p.text[p.at]) {
+		if near = ""; p.at < len(p.text) && ascii.IsSpace(p.text[p.at]) {
 			near = p.text[p.at : p.at+1]
 		}
 	case 's':
@@ -186,7 +188,7 @@ func (p *pathParser) advance() {
 	switch {
 	case c == '"':
 		t.kind, t.text = 's', p.quoted()
-	case isDigit(c) || c == '.' && start+1 < len(p.text) && isDigit(p.text[start+1]):
+	case ascii.IsDigit(c) || c == '.' && start+1 < len(p.text) && ascii.IsDigit(p.text[start+1]):
 		t.kind, t.text = 'n', p.number()
 	case c == '$' && start+1 < len(p.text) && p.text[start+1] == '"':
 		p.at++
@@ -216,10 +218,10 @@ func (p *pathParser) advance() {
 func (p *pathParser) number() string {
 	start := p.at
 	digits := func() {
-		p.at += spanOf(p.text[p.at:], func(c byte) bool { return isDigit(c) || c == '_' })
+		p.at += ascii.SpanOf(p.text[p.at:], func(c byte) bool { return ascii.IsDigit(c) || c == '_' })
 	}
 	if hasBasePrefix(p.text[start:]) && p.text[start+2] != '_' {
-		p.at += spanOf(p.text[start:], func(c byte) bool { return strings.IndexByte(pathSpecials, c) < 0 })
+		p.at += ascii.SpanOf(p.text[start:], func(c byte) bool { return strings.IndexByte(pathSpecials, c) < 0 })
 		return p.numberSince(start)
 	}
 	digits()
@@ -256,7 +258,7 @@ func (p *pathParser) numberSince(start int) string {
 	d, err := parseNumeric(p.text[start:p.at])
 	switch {
 	case err == nil:
-		return string(appendNumeric(nil, d.Decimal()))
+		return string(decimal.AppendText(nil, d.Decimal()))
 	case pgerror.Code(err) == pgerror.InvalidTextRepresentation:
 		p.syntaxErrorNear("trailing junk after numeric literal", p.text[start:p.at])
 	default:

@@ -1,6 +1,10 @@
 package types
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types/json"
+)
 
 // JSONRequirement describes scalars that a jsonb document must contain for a jsonpath to match it. A GIN index uses it
 // to find candidates. The zero JSONRequirement is met by any document.
@@ -44,7 +48,7 @@ func (current pathPosition) follow(path *pathItem) (at pathPosition, filters []J
 		case pathCurrent:
 			at = current
 		case pathKey:
-			at.keys = append(slices.Clip(at.keys), string(AppendJSONString(nil, i.text)))
+			at.keys = append(slices.Clip(at.keys), string(json.AppendString(nil, i.text)))
 		case pathIndexes, pathAnyIndex:
 		case pathFilter:
 			filters = append(filters, at.holds(i.left))
@@ -85,7 +89,7 @@ func (p *pathItem) scalarText() string {
 	switch {
 	case p.next != nil:
 	case p.kind == pathString:
-		return string(AppendJSONString(nil, p.text))
+		return string(json.AppendString(nil, p.text))
 	case p.kind == pathNull || p.kind == pathBool || p.kind == pathNumber:
 		if d, err := Parse(nil, JSONB, p.text); err == nil {
 			return d.S

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/types/ascii"
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
@@ -49,10 +50,10 @@ func readKeywords() []Keyword {
 
 // QuoteIdentifier returns a name as an SQL identifier, quoted only if necessary.
 func QuoteIdentifier(name string) string {
-	plain := name != "" && !isDigit(name[0])
+	plain := name != "" && !ascii.IsDigit(name[0])
 	for i := 0; i < len(name) && plain; i++ {
 		c := name[i]
-		plain = c == '_' || c >= 'a' && c <= 'z' || isDigit(c)
+		plain = c == '_' || c >= 'a' && c <= 'z' || ascii.IsDigit(c)
 	}
 	if plain && !quotedWords[name] {
 		return name

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // A macaddr is stored as 6 bytes, and a macaddr8 as 8.
@@ -47,7 +48,7 @@ func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool)
 		s = strings.TrimLeft(s, " \t\n\r\v\f")
 		digits := 0
 		for digits < len(s) && (together == 1 || digits < 2) {
-			v, ok := hexDigit(s[digits])
+			v, ok := ascii.HexDigit(s[digits])
 			if !ok {
 				break
 			}
@@ -59,7 +60,7 @@ func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool)
 		}
 		s = s[digits:]
 	}
-	return values, trimSpace(s) == ""
+	return values, ascii.TrimSpace(s) == ""
 }
 
 // parseMacaddr8 parses 8 bytes, or 6 bytes with FF and FE inserted in the middle. One kind of separator may follow any
@@ -67,10 +68,10 @@ func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool)
 func parseMacaddr8(text string) (Datum, error) {
 	var b []byte
 	separator := byte(0)
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	for len(s) >= 2 {
-		high, ok := hexDigit(s[0])
-		low, ok2 := hexDigit(s[1])
+		high, ok := ascii.HexDigit(s[0])
+		low, ok2 := ascii.HexDigit(s[1])
 		if !ok || !ok2 || len(b) == 8 {
 			return DNull, invalidInput(Macaddr8, text)
 		}

@@ -8,6 +8,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/checked"
 )
 
 // Money is stored in cents, and formatted as in the C locale: -$1,234.56.
@@ -30,14 +32,14 @@ func parseMoney(text string) (Datum, error) {
 	value, decimals, overflow := int64(0), -1, false
 	// The amount accumulates as a negative number, because int64 has one more negative value than positive ones.
 	grow := func(factor, digit int64) {
-		product, ok := mulInt64(value, factor)
-		sum, ok2 := subInt64(product, digit)
+		product, ok := checked.Multiply(value, factor)
+		sum, ok2 := checked.Subtract(product, digit)
 		value, overflow = sum, overflow || !ok || !ok2
 	}
 scan:
 	for ; s != ""; s = s[1:] {
 		switch {
-		case isDigit(s[0]) && decimals < centDigits:
+		case ascii.IsDigit(s[0]) && decimals < centDigits:
 			if grow(10, int64(s[0]-'0')); decimals >= 0 {
 				decimals++
 			}
@@ -48,7 +50,7 @@ scan:
 			break scan
 		}
 	}
-	if s != "" && s[0] >= '5' && isDigit(s[0]) {
+	if s != "" && s[0] >= '5' && ascii.IsDigit(s[0]) {
 		grow(1, 1)
 	}
 	for n := max(decimals, 0); n < centDigits; n++ {
@@ -58,7 +60,7 @@ scan:
 		switch {
 		case s[0] == '-':
 			negative = true
-		case !isSpace(s[0]) && strings.IndexByte(")+$", s[0]) < 0:
+		case !ascii.IsSpace(s[0]) && strings.IndexByte(")+$", s[0]) < 0:
 			return DNull, invalidInput(Money, text)
 		}
 	}
@@ -111,8 +113,8 @@ func moneyOver(v int64, by float64) (Datum, error) {
 
 func defineMoney() {
 	defineComparison("cash_*", func(_ *Context, a, b Datum) int { return compareInts(a.I, b.I) })
-	define("cash_pl", func(_ *Context, a []Datum) (Datum, error) { return cents(addInt64(a[0].I, a[1].I)) })
-	define("cash_mi", func(_ *Context, a []Datum) (Datum, error) { return cents(subInt64(a[0].I, a[1].I)) })
+	define("cash_pl", func(_ *Context, a []Datum) (Datum, error) { return cents(checked.Add(a[0].I, a[1].I)) })
+	define("cash_mi", func(_ *Context, a []Datum) (Datum, error) { return cents(checked.Subtract(a[0].I, a[1].I)) })
 	define("cash_div_cash", func(_ *Context, a []Datum) (Datum, error) {
 		if a[1].I == 0 {
 			return DNull, errDivision()
@@ -129,7 +131,7 @@ func defineMoney() {
 		define("cash_div_"+name, func(_ *Context, a []Datum) (Datum, error) { return moneyOver(a[0].I, a[1].Float()) })
 	}
 	for _, name := range []string{"int2", "int4", "int8"} {
-		times := func(_ *Context, a []Datum) (Datum, error) { return cents(mulInt64(a[0].I, a[1].I)) }
+		times := func(_ *Context, a []Datum) (Datum, error) { return cents(checked.Multiply(a[0].I, a[1].I)) }
 		define("cash_mul_"+name, times)
 		define(name+"_mul_cash", times)
 		define("cash_div_"+name, func(_ *Context, a []Datum) (Datum, error) {
@@ -151,7 +153,7 @@ func defineMoney() {
 		return Int(v), err
 	})
 	fromInteger := func(_ *Context, a []Datum) (Datum, error) {
-		v, ok := mulInt64(a[0].I, 100)
+		v, ok := checked.Multiply(a[0].I, 100)
 		if !ok {
 			return DNull, pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")
 		}

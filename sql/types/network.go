@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // Network is an inet or cidr value: an address and a prefix length. Its encoding sorts bytewise in PostgreSQL's order:
@@ -115,7 +116,7 @@ func parseNetwork6(text string) (Network, bool) {
 	}
 	width := 128
 	if masked {
-		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !isDigit(mask[0]) ||
+		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !ascii.IsDigit(mask[0]) ||
 			mask[0] == '0' && mask != "0" {
 			return Network{}, false
 		}
@@ -136,7 +137,7 @@ func parseNetwork4(text string, cidr bool) (Network, bool) {
 	switch {
 	case masked:
 		for i := range len(mask) {
-			if !isDigit(mask[i]) || width > 32 {
+			if !ascii.IsDigit(mask[i]) || width > 32 {
 				return Network{}, false
 			}
 			width = width*10 + int(mask[i]-'0')
@@ -178,7 +179,7 @@ func networkBytes(text string, cidr bool, address *[4]byte) (int, bool) {
 			return 0, false
 		}
 		for i := range len(digits) {
-			v, ok := hexDigit(digits[i])
+			v, ok := ascii.HexDigit(digits[i])
 			if !ok {
 				return 0, false
 			}
@@ -190,7 +191,7 @@ func networkBytes(text string, cidr bool, address *[4]byte) (int, bool) {
 	for part := range strings.SplitSeq(text, ".") {
 		v := 0
 		for i := range len(part) {
-			if v = v*10 + int(part[i]) - '0'; !isDigit(part[i]) || v > 255 {
+			if v = v*10 + int(part[i]) - '0'; !ascii.IsDigit(part[i]) || v > 255 {
 				return 0, false
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // plainNumber removes the underscores between the digits of a number, and converts an integer with the prefix 0x, 0o or
@@ -22,7 +23,7 @@ func plainNumber(s string) (string, error) {
 		return n.String(), nil
 	}
 	for i := range len(s) {
-		if s[i] == '_' && (i == 0 || i == len(s)-1 || !isDigit(s[i-1]) || !isDigit(s[i+1])) {
+		if s[i] == '_' && (i == 0 || i == len(s)-1 || !ascii.IsDigit(s[i-1]) || !ascii.IsDigit(s[i+1])) {
 			return s, nil
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 var (
@@ -29,8 +31,8 @@ func isInfinite(d *apd.Decimal) bool { return d.Form == apd.Infinite }
 func checkedNumeric(d *apd.Decimal) (*apd.Decimal, error) {
 	if d.Coeff.Sign() == 0 {
 		d.Negative = false
-	} else if d.NumDigits()+int64(d.Exponent) > numericMaxIntegral {
-		return nil, numericOverflow()
+	} else if d.NumDigits()+int64(d.Exponent) > decimal.MaxIntegral {
+		return nil, decimal.Overflow()
 	}
 	return d, nil
 }
@@ -61,11 +63,11 @@ func addSigned(a, b *apd.Decimal, negate bool) (*apd.Decimal, error) {
 	ca, cb := &a.Coeff, &b.Coeff
 	if a.Exponent > r.Exponent {
 		scaled.Set(ca)
-		scaleUp(&scaled, int64(a.Exponent)-int64(r.Exponent))
+		decimal.ScaleUp(&scaled, int64(a.Exponent)-int64(r.Exponent))
 		ca = &scaled
 	} else if b.Exponent > r.Exponent {
 		scaled.Set(cb)
-		scaleUp(&scaled, int64(b.Exponent)-int64(r.Exponent))
+		decimal.ScaleUp(&scaled, int64(b.Exponent)-int64(r.Exponent))
 		cb = &scaled
 	}
 	if a.Negative == negativeB {
@@ -95,8 +97,8 @@ func MultiplyNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	}
 	r := &apd.Decimal{Exponent: a.Exponent + b.Exponent, Negative: a.Negative != b.Negative}
 	r.Coeff.Mul(&a.Coeff, &b.Coeff)
-	if scaleOf(r) > numericMaxScale {
-		r = rescale(r, numericMaxScale)
+	if decimal.ScaleOf(r) > decimal.MaxScale {
+		r = decimal.Rescale(r, decimal.MaxScale)
 	}
 	return checkedNumeric(r)
 }
@@ -125,12 +127,12 @@ func DivideToScale(a, b *apd.Decimal, scale int64) *apd.Decimal {
 	var dividend, divisor apd.BigInt
 	dividend.Set(&a.Coeff)
 	divisor.Set(&b.Coeff)
-	if shift := scale + scaleOf(b) - scaleOf(a); shift >= 0 {
-		scaleUp(&dividend, shift)
+	if shift := scale + decimal.ScaleOf(b) - decimal.ScaleOf(a); shift >= 0 {
+		decimal.ScaleUp(&dividend, shift)
 	} else {
-		scaleUp(&divisor, -shift)
+		decimal.ScaleUp(&divisor, -shift)
 	}
-	divideRounded(&r.Coeff, &dividend, &divisor)
+	decimal.DivideRounded(&r.Coeff, &dividend, &divisor)
 	if r.Coeff.Sign() == 0 {
 		r.Negative = false
 	}
@@ -144,14 +146,14 @@ func LeadingGroup(d *apd.Decimal) (weight, group int64) {
 	}
 	digits := d.NumDigits()
 	adjusted := digits - 1 + int64(d.Exponent) // the exponent of the first digit
-	weight, _ = floorDivide(adjusted, 4)
+	weight, _ = datetime.FloorDivide(adjusted, 4)
 	drop := weight*4 - int64(d.Exponent) // the digits after the group
 	var v apd.BigInt
 	v.Set(&d.Coeff)
 	if drop >= 0 {
-		v.Quo(&v, PowerOfTen(drop))
+		v.Quo(&v, decimal.PowerOfTen(drop))
 	} else {
-		scaleUp(&v, -drop)
+		decimal.ScaleUp(&v, -drop)
 	}
 	return weight, v.Int64()
 }
@@ -163,8 +165,8 @@ func divisionScale(a, b *apd.Decimal) int64 {
 	if firstA <= firstB {
 		weight--
 	}
-	scale := max(numericMinSignificant-weight*4, scaleOf(a), scaleOf(b), 0)
-	return min(scale, numericMaxDisplayScale)
+	scale := max(decimal.MinSignificant-weight*4, decimal.ScaleOf(a), decimal.ScaleOf(b), 0)
+	return min(scale, decimal.MaxDisplayScale)
 }
 
 // ModuloNumeric returns the remainder of a / b, with a's sign.
@@ -179,8 +181,8 @@ func ModuloNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	case isInfinite(b):
 		return a, nil
 	}
-	scale := max(scaleOf(a), scaleOf(b))
-	ra, rb := rescale(a, scale), rescale(b, scale)
+	scale := max(decimal.ScaleOf(a), decimal.ScaleOf(b))
+	ra, rb := decimal.Rescale(a, scale), decimal.Rescale(b, scale)
 	r := &apd.Decimal{Exponent: int32(-scale), Negative: a.Negative}
 	r.Coeff.Rem(&ra.Coeff, &rb.Coeff)
 	return checkedNumeric(r)
@@ -201,7 +203,7 @@ func isIntegral(d *apd.Decimal) bool {
 		return true
 	}
 	var r apd.BigInt
-	r.Rem(&d.Coeff, PowerOfTen(scaleOf(d)))
+	r.Rem(&d.Coeff, decimal.PowerOfTen(decimal.ScaleOf(d)))
 	return r.Sign() == 0
 }
 
@@ -209,16 +211,16 @@ func isIntegral(d *apd.Decimal) bool {
 func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	one := apd.New(1, 0)
 	if isNaN(a) || isNaN(b) {
-		if b.Form == apd.Finite && b.Coeff.Sign() == 0 || a.Form == apd.Finite && CompareNumeric(a, one) == 0 {
+		if b.Form == apd.Finite && b.Coeff.Sign() == 0 || a.Form == apd.Finite && decimal.Compare(a, one) == 0 {
 			return one, nil
 		}
 		return numericNaN, nil
 	}
-	signA := signOf(a)
+	signA := decimal.SignOf(a)
 	if isInfinite(a) {
-		signA = rankNumeric(a)
+		signA = decimal.Rank(a)
 	}
-	negativeB := rankNumeric(b) < 0 || b.Form == apd.Finite && signOf(b) < 0
+	negativeB := decimal.Rank(b) < 0 || b.Form == apd.Finite && decimal.SignOf(b) < 0
 	if signA == 0 && negativeB {
 		return nil, pgerror.New(pgerror.InvalidArgumentForPower, "zero raised to a negative power is undefined")
 	}
@@ -238,11 +240,11 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	}
 	if isIntegral(b) {
 		if exponent, err := NumericToInt(Int4, b); err == nil {
-			return powerOfInteger(ctx, a, exponent, max(scaleOf(a), scaleOf(b)))
+			return powerOfInteger(ctx, a, exponent, max(decimal.ScaleOf(a), decimal.ScaleOf(b)))
 		}
 	}
 	if signA == 0 {
-		return &apd.Decimal{Exponent: -numericMinSignificant}, nil
+		return &apd.Decimal{Exponent: -decimal.MinSignificant}, nil
 	}
 	return powerByLogarithm(a, b)
 }
@@ -252,18 +254,18 @@ func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.D
 	if a.Coeff.Sign() != 0 {
 		weight = (float64(a.NumDigits()-1+int64(a.Exponent)) + math.Log10(leadingFraction(a))) * float64(exponent)
 	}
-	if weight > numericMaxIntegral {
-		return nil, numericOverflow()
+	if weight > decimal.MaxIntegral {
+		return nil, decimal.Overflow()
 	}
-	scale = min(max(scale, numericMinSignificant-int64(weight)), numericMaxDisplayScale)
-	if weight+1 < -numericMaxDisplayScale {
+	scale = min(max(scale, decimal.MinSignificant-int64(weight)), decimal.MaxDisplayScale)
+	if weight+1 < -decimal.MaxDisplayScale {
 		return &apd.Decimal{Exponent: int32(-scale)}, nil
 	}
 	switch exponent {
 	case 0:
-		return rescale(apd.New(1, 0), scale), nil
+		return decimal.Rescale(apd.New(1, 0), scale), nil
 	case 1:
-		return rescale(a, scale), nil
+		return decimal.Rescale(a, scale), nil
 	case -1:
 		return DivideToScale(apd.New(1, 0), a, scale), nil
 	}
@@ -283,21 +285,21 @@ func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.D
 		}
 		if n&1 == 1 {
 			if _, err := context.Mul(result, result, square); err != nil {
-				return nil, numericOverflow()
+				return nil, decimal.Overflow()
 			}
 		}
 		if n > 1 {
 			if _, err := context.Mul(square, square, square); err != nil {
-				return nil, numericOverflow()
+				return nil, decimal.Overflow()
 			}
 		}
 	}
 	if exponent < 0 {
 		if _, err := context.Quo(result, apd.New(1, 0), result); err != nil {
-			return nil, numericOverflow()
+			return nil, decimal.Overflow()
 		}
 	}
-	return checkedNumeric(rescale(result, scale))
+	return checkedNumeric(decimal.Rescale(result, scale))
 }
 
 // leadingFraction returns the significand that |d| has in scientific notation, for example 1.234 for 1234.
@@ -315,10 +317,10 @@ func numericToFloat(d *apd.Decimal) float64 {
 	case isNaN(d):
 		return math.NaN()
 	case isInfinite(d):
-		return math.Inf(rankNumeric(d))
+		return math.Inf(decimal.Rank(d))
 	}
 	var buffer [64]byte
-	v, _ := strconv.ParseFloat(string(appendNumeric(buffer[:0], d)), 64)
+	v, _ := strconv.ParseFloat(string(decimal.AppendText(buffer[:0], d)), 64)
 	return v
 }
 
@@ -342,7 +344,7 @@ func NumericToInt(t *T, d *apd.Decimal) (int64, error) {
 		}
 		return 0, pgerror.Newf(pgerror.FeatureNotSupported, "cannot convert %s to %s", what, t.SQLName)
 	}
-	r := RoundNumeric(d, 0)
+	r := decimal.Round(d, 0)
 	if !r.Coeff.IsUint64() {
 		return 0, typeOutOfRange(t)
 	}
@@ -404,7 +406,7 @@ func defineNumeric() {
 	})
 	define("numeric_float8", func(_ *Context, a []Datum) (Datum, error) {
 		var buffer [64]byte
-		return parseFloat(Float8, string(appendNumeric(buffer[:0], a[0].Decimal())))
+		return parseFloat(Float8, string(decimal.AppendText(buffer[:0], a[0].Decimal())))
 	})
 }
 

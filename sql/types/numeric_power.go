@@ -6,6 +6,9 @@ import (
 	"strconv"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // Logarithms are computed in binary floating point, because decimal arithmetic takes seconds for results with thousands
@@ -25,16 +28,16 @@ func LogarithmWeight(d *apd.Decimal) int {
 		return 0
 	}
 	if d.Cmp(apd.New(9, -1)) >= 0 && d.Cmp(apd.New(11, -1)) <= 0 {
-		scale := scaleOf(d)
+		scale := decimal.ScaleOf(d)
 		var distance apd.BigInt
-		if distance.Sub(&rescale(d, scale).Coeff, PowerOfTen(scale)).Sign() == 0 {
+		if distance.Sub(&decimal.Rescale(d, scale).Coeff, decimal.PowerOfTen(scale)).Sign() == 0 {
 			return 0
 		}
 		return int(apd.NumDigits(&distance) - 1 - scale)
 	}
 	// Approximate d by its first two base-10000 digits.
 	exponent := d.NumDigits() + int64(d.Exponent) - 1
-	weight, rest := floorDivide(exponent, 4)
+	weight, rest := datetime.FloorDivide(exponent, 4)
 	value, _ := strconv.Atoi((d.Coeff.String() + "0000000")[:rest+5])
 	return int(math.Log10(math.Abs(math.Log(float64(value)) + float64(weight*4-4)*math.Ln10)))
 }
@@ -48,25 +51,25 @@ func powerByLogarithm(a, b *apd.Decimal) (*apd.Decimal, error) {
 		product := LogarithmToScale(base, scale)
 		product.Coeff.Mul(&product.Coeff, &b.Coeff)
 		product.Exponent, product.Negative = product.Exponent+b.Exponent, product.Negative != b.Negative
-		return rescale(product, scale)
+		return decimal.Rescale(product, scale)
 	}
 	// PostgreSQL's limit on the natural logarithm of the result, which allows about 2,600 decimal digits
 	const maxLogarithm = 2000 * 3
 	estimate, _ := binaryOf(logarithm(0), 64).Float64()
 	switch {
 	case estimate > maxLogarithm+20: // The estimate has few digits.
-		return nil, numericOverflow()
+		return nil, decimal.Overflow()
 	case estimate <= -maxLogarithm:
-		return &apd.Decimal{Exponent: -numericMaxDisplayScale}, nil
+		return &apd.Decimal{Exponent: -decimal.MaxDisplayScale}, nil
 	}
 	weight := int64(estimate * log10E)
-	scale := min(max(numericMinSignificant-weight, scaleOf(a), scaleOf(b), 0), numericMaxDisplayScale)
+	scale := min(max(decimal.MinSignificant-weight, decimal.ScaleOf(a), decimal.ScaleOf(b), 0), decimal.MaxDisplayScale)
 	exponent := logarithm(max(scale+weight, 0))
 	if exponent.Cmp(apd.New(maxLogarithm, 0)) >= 0 {
-		return nil, numericOverflow()
+		return nil, decimal.Overflow()
 	}
 	result := ExponentialToScale(exponent, scale)
-	result.Negative = a.Negative && !result.IsZero() && RoundNumeric(b, 0).Coeff.Bit(0) == 1
+	result.Negative = a.Negative && !result.IsZero() && decimal.Round(b, 0).Coeff.Bit(0) == 1
 	return result, nil
 }
 
@@ -85,9 +88,9 @@ func ExponentialToScale(x *apd.Decimal, scale int64) *apd.Decimal {
 	}
 	digits := max(1+weight+scale+int64(float64(halvings)*math.Log10(2)), 0) + guardDigits
 	// small is the halved |x| in units of 10^-smallScale, and term is in units of 10^-termScale.
-	smallScale, termScale := scaleOf(x)+halvings, digits-1
+	smallScale, termScale := decimal.ScaleOf(x)+halvings, digits-1
 	sumScale := max(smallScale, termScale)
-	ten := func(exponent int64) *big.Int { return PowerOfTen(exponent).MathBigInt() }
+	ten := func(exponent int64) *big.Int { return decimal.PowerOfTen(exponent).MathBigInt() }
 	var term, series, n, remainder big.Int
 	// divide rounds z / divisor, which is not negative, half up.
 	divide := func(z, divisor *big.Int) {
@@ -96,7 +99,7 @@ func ExponentialToScale(x *apd.Decimal, scale int64) *apd.Decimal {
 			z.Add(z, remainder.SetInt64(1))
 		}
 	}
-	small, unit := rescale(x, smallScale).Coeff.MathBigInt(), ten(smallScale)
+	small, unit := decimal.Rescale(x, smallScale).Coeff.MathBigInt(), ten(smallScale)
 	small.Rsh(small, uint(halvings))
 	add := func(sum, z *big.Int, power int64) {
 		if x.Negative && power%2 == 1 {
@@ -116,12 +119,12 @@ func ExponentialToScale(x *apd.Decimal, scale int64) *apd.Decimal {
 	result := &apd.Decimal{Exponent: int32(-sumScale)}
 	result.Coeff.SetMathBigInt(&series)
 	for range halvings {
-		weight, _ := floorDivide(result.NumDigits()+int64(result.Exponent)-1, 4) // in base 10000
+		weight, _ := datetime.FloorDivide(result.NumDigits()+int64(result.Exponent)-1, 4) // in base 10000
 		result.Coeff.Mul(&result.Coeff, &result.Coeff)
 		result.Exponent *= 2
-		result = rescale(result, max(digits-8*weight, 0))
+		result = decimal.Rescale(result, max(digits-8*weight, 0))
 	}
-	return rescale(result, scale)
+	return decimal.Rescale(result, scale)
 }
 
 // bitsFor returns the binary precision to use for computing a result with the given number of decimal digits. It
@@ -147,7 +150,7 @@ var halfAndABit = new(big.Float).SetPrec(128).Add(big.NewFloat(0.5), big.NewFloa
 // binaryOf converts a finite numeric to a float with a precision in bits.
 func binaryOf(d *apd.Decimal, precision uint) *big.Float {
 	x := new(big.Float).SetPrec(precision).SetInt(d.Coeff.MathBigInt())
-	power := new(big.Float).SetInt(PowerOfTen(int64(max(d.Exponent, -d.Exponent))).MathBigInt())
+	power := new(big.Float).SetInt(decimal.PowerOfTen(int64(max(d.Exponent, -d.Exponent))).MathBigInt())
 	if d.Exponent < 0 {
 		x.Quo(x, power)
 	} else {

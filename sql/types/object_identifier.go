@@ -14,6 +14,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // maxObjectNameBytes is the longest input that the reg* types accept. The limit exists because parsing and looking up a
@@ -25,7 +27,7 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	if text == "-" && t.OID != RegoperOID && t.OID != RegoperatorOID { // The minus sign is an operator.
 		return Int(0), nil
 	}
-	if text != "" && spanOf(text, isDigit) == len(text) {
+	if text != "" && ascii.SpanOf(text, ascii.IsDigit) == len(text) {
 		d, err := parseOID(OIDType, text)
 		return d, err
 	}
@@ -135,18 +137,18 @@ func splitSignature(ctx *Context, text string) (name string, args []OID, err err
 	if open < 0 {
 		return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a left parenthesis")
 	}
-	if !strings.HasSuffix(trimSpace(text), ")") {
+	if !strings.HasSuffix(ascii.TrimSpace(text), ")") {
 		return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a right parenthesis")
 	}
-	body := trimSpace(text[open+1:])
-	for rest := trimSpace(body[:len(body)-1]); rest != ""; {
+	body := ascii.TrimSpace(text[open+1:])
+	for rest := ascii.TrimSpace(body[:len(body)-1]); rest != ""; {
 		part := rest
 		if comma := indexOutsideQuotes(rest, ','); comma < 0 {
 			rest = ""
-		} else if part, rest = rest[:comma], trimSpace(rest[comma+1:]); rest == "" {
+		} else if part, rest = rest[:comma], ascii.TrimSpace(rest[comma+1:]); rest == "" {
 			return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a type name")
 		}
-		if part = trimSpace(part); strings.EqualFold(part, "none") {
+		if part = ascii.TrimSpace(part); strings.EqualFold(part, "none") {
 			continue
 		}
 		t, err := parseReg(ctx, Regtype, part)
@@ -220,7 +222,7 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 	}
 	var found []*Overload
 	var schema string
-	name = trimSpace(name)
+	name = ascii.TrimSpace(name)
 	if dot := strings.LastIndexByte(name, '.'); dot >= 0 {
 		names, _, err := splitQualifiedName(name[:dot])
 		if err != nil {
@@ -347,7 +349,7 @@ func addToLSN(lsn int64, by *apd.Decimal, sign int) (Datum, error) {
 		return DNull, err
 	}
 	if sum.Form == apd.Finite {
-		if sum = RoundNumeric(sum, 0); sum.Coeff.IsUint64() && !sum.Negative {
+		if sum = decimal.Round(sum, 0); sum.Coeff.IsUint64() && !sum.Negative {
 			return Int(int64(sum.Coeff.Uint64())), nil
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // testdata/expected.tsv holds the results of PostgreSQL 17. testdata/generate.py regenerates it.
@@ -21,19 +22,19 @@ func unescapeCopy(s string) string {
 }
 
 func oracleContext(t *testing.T) *Context {
-	location, err := LoadLocation("america/new_york")
+	location, err := datetime.LoadLocation("america/new_york")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Context{Ctx: context.Background(), Location: location, TransactionTime: TimestampOf(time.Now())}
+	return &Context{Ctx: context.Background(), Location: location, TransactionTime: datetime.TimestampOf(time.Now())}
 }
 
 // oracleType parses a type name as expected.tsv spells it.
 func oracleType(name string) (*T, error) {
 	fields := map[string]int32{
-		"day": intervalDay, "hour to minute": intervalHour | intervalMinute,
-		"year to month": intervalYear | intervalMonth, "minute to second": intervalMinute | intervalSecond,
-		"year": intervalYear, "hour": intervalHour,
+		"day": datetime.IntervalDay, "hour to minute": datetime.IntervalHour | datetime.IntervalMinute,
+		"year to month": datetime.IntervalYear | datetime.IntervalMonth, "minute to second": datetime.IntervalMinute | datetime.IntervalSecond,
+		"year": datetime.IntervalYear, "hour": datetime.IntervalHour,
 	}
 	if rest, ok := strings.CutPrefix(name, "interval "); ok {
 		return FromName([]string{"interval"}, []string{fmt.Sprint(fields[rest])}, 0)
@@ -144,14 +145,14 @@ func withSetting(ctx Context, setting string) (Context, error) {
 	switch name {
 	case "datestyle":
 		style, order, _ := strings.Cut(value, ",")
-		ctx.DateStyle = map[string]DateStyle{
-			"ISO": ISODates, "Postgres": PostgresDates, "SQL": SQLDates, "German": GermanDates,
+		ctx.DateStyle = map[string]datetime.DateStyle{
+			"ISO": datetime.ISODates, "Postgres": datetime.PostgresDates, "SQL": datetime.SQLDates, "German": datetime.GermanDates,
 		}[style]
-		ctx.DateOrder = map[string]DateOrder{"MDY": MonthDayYear, "DMY": DayMonthYear, "YMD": YearMonthDay}[order]
+		ctx.DateOrder = map[string]datetime.DateOrder{"MDY": datetime.MonthDayYear, "DMY": datetime.DayMonthYear, "YMD": datetime.YearMonthDay}[order]
 	case "intervalstyle":
-		ctx.IntervalStyle = map[string]IntervalStyle{
-			"postgres": PostgresIntervals, "postgres_verbose": PostgresVerboseIntervals,
-			"sql_standard": SQLStandardIntervals, "iso_8601": ISO8601Intervals,
+		ctx.IntervalStyle = map[string]datetime.IntervalStyle{
+			"postgres": datetime.PostgresIntervals, "postgres_verbose": datetime.PostgresVerboseIntervals,
+			"sql_standard": datetime.SQLStandardIntervals, "iso_8601": datetime.ISO8601Intervals,
 		}[value]
 	case "extra_float_digits":
 		n, err := strconv.Atoi(value)

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/checked"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Range is an immutable value of a range type, in canonical form. Integer and date ranges are always [lower,upper).
@@ -146,13 +148,13 @@ func isDiscrete(t *T) bool { return t.OID == Int4OID || t.OID == Int8OID || t.OI
 
 // nextBound moves a bound to the next value and inverts Inclusive.
 func nextBound(subtype *T, b RangeBound) (RangeBound, error) {
-	if b.Infinite || subtype.OID == DateOID && isInfiniteTime(b.Value.I) {
+	if b.Infinite || subtype.OID == DateOID && datetime.IsInfinite(b.Value.I) {
 		return b, nil
 	}
-	v, ok := addInt64(b.Value.I, 1)
+	v, ok := checked.Add(b.Value.I, 1)
 	switch {
 	case subtype.OID == DateOID:
-		if v >= endDate {
+		if v >= datetime.EndDate {
 			return b, pgerror.New(pgerror.DatetimeFieldOverflow, "date out of range")
 		}
 	case !ok:

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 func malformedRange(text, detail string) error {
@@ -13,7 +14,7 @@ func malformedRange(text, detail string) error {
 }
 
 func parseRange(ctx *Context, t *T, text string) (Datum, error) {
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	if len(s) >= 5 && strings.EqualFold(s[:5], "empty") {
 		if len(s) > 5 {
 			return DNull, malformedRange(text, "Junk after \"empty\" key word.")
@@ -118,13 +119,13 @@ func malformedMultirange(text, detail string) error {
 }
 
 func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
-	s, ok := strings.CutPrefix(trimSpace(text), "{")
+	s, ok := strings.CutPrefix(ascii.TrimSpace(text), "{")
 	if !ok {
 		return DNull, malformedMultirange(text, "Missing left brace.")
 	}
 	var ranges []*Range
 	bytes := int64(0)
-	for s = trimSpace(s); !strings.HasPrefix(s, "}") || ranges != nil; {
+	for s = ascii.TrimSpace(s); !strings.HasPrefix(s, "}") || ranges != nil; {
 		end := 0
 		switch {
 		case s == "":
@@ -146,7 +147,7 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		if err := ctx.step(bytes); err != nil {
 			return DNull, err
 		}
-		if s = trimSpace(s[end:]); strings.HasPrefix(s, "}") {
+		if s = ascii.TrimSpace(s[end:]); strings.HasPrefix(s, "}") {
 			break
 		}
 		if s == "" {
@@ -155,7 +156,7 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		if s[0] != ',' {
 			return DNull, malformedMultirange(text, "Expected comma or end of multirange.")
 		}
-		s = trimSpace(s[1:])
+		s = ascii.TrimSpace(s[1:])
 	}
 	if len(s) > 1 {
 		return DNull, malformedMultirange(text, "Junk after closing right brace.")

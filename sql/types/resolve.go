@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Function and operator resolution follows chapter 10 of the PostgreSQL manual and, for details, parse_func.c and
@@ -390,7 +391,7 @@ type operatorKey struct {
 	collation   *Collation
 }
 
-var operatorCache cache[operatorKey, *Bound]
+var operatorCache limit.Cache[operatorKey, *Bound]
 
 // ResolveOperator resolves the expression "left name right". left is nil for a prefix operator, and untyped literals
 // have the type Unknown. It returns 42883 if there is no such operator and 42725 if it is ambiguous.
@@ -410,7 +411,7 @@ func (r Resolution) ResolveBuiltInOperator(name string, left, right *T) (*Bound,
 		key.left = left.OID
 	}
 	plain := right.isPlain() && args[0].isPlain()
-	if b, ok := operatorCache.load(key); ok && plain {
+	if b, ok := operatorCache.Load(key); ok && plain {
 		return b, nil
 	}
 	operators := slices.Clip(operatorsByName[name])
@@ -425,7 +426,7 @@ func (r Resolution) ResolveBuiltInOperator(name string, left, right *T) (*Bound,
 	}
 	if plain && !slices.ContainsFunc(args, func(t *T) bool { return t.Family == TupleFamily || t.Typmod >= 0 }) {
 		key.name = strings.Clone(name) // It may be a part of a long statement.
-		operatorCache.store(key, b)
+		operatorCache.Store(key, b)
 	}
 	return b, nil
 }

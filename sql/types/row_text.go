@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 func malformedRow(text, detail string) error {
@@ -14,7 +15,7 @@ func malformedRow(text, detail string) error {
 
 // parseRow parses the literal '(…)' of a composite type.
 func parseRow(ctx *Context, t *T, text string) (Datum, error) {
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	if !strings.HasPrefix(s, "(") {
 		return DNull, malformedRow(text, "Missing left parenthesis.")
 	}
@@ -101,7 +102,7 @@ func appendRow(b []byte, ctx *Context, row *Tuple) []byte {
 				escapes++
 				quote = true
 			}
-			quote = quote || c == '(' || c == ')' || c == ',' || isSpace(c)
+			quote = quote || c == '(' || c == ')' || c == ',' || ascii.IsSpace(c)
 		}
 		if quote {
 			b = append(b[:start], quotedText(string(text), escapes, false)...)

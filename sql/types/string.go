@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
@@ -51,7 +52,7 @@ func appendCharType(b []byte, s string) []byte {
 }
 
 func parseBoolean(text string) (Datum, error) {
-	value, ok := boolean.Parse(trimSpace(text))
+	value, ok := boolean.Parse(ascii.TrimSpace(text))
 	if !ok {
 		return DNull, invalidInput(Boolean, text)
 	}
@@ -91,7 +92,7 @@ func parseHexBytea(digits string) (Datum, error) {
 		if c := digits[i]; c == ' ' || c == '\n' || c == '\t' || c == '\r' {
 			continue
 		}
-		high, ok := hexDigit(digits[i])
+		high, ok := ascii.HexDigit(digits[i])
 		if !ok {
 			return DNull, invalidHex(digits[i:])
 		}
@@ -99,7 +100,7 @@ func parseHexBytea(digits string) (Datum, error) {
 		if i == len(digits) {
 			return DNull, pgerror.New(pgerror.InvalidParameterValue, "invalid hexadecimal data: odd number of digits")
 		}
-		low, ok := hexDigit(digits[i])
+		low, ok := ascii.HexDigit(digits[i])
 		if !ok {
 			return DNull, invalidHex(digits[i:])
 		}
@@ -111,18 +112,6 @@ func parseHexBytea(digits string) (Datum, error) {
 func invalidHex(rest string) error {
 	_, size := utf8.DecodeRuneInString(rest)
 	return pgerror.Newf(pgerror.InvalidParameterValue, "invalid hexadecimal digit: \"%s\"", rest[:size])
-}
-
-func hexDigit(c byte) (byte, bool) {
-	switch {
-	case c >= '0' && c <= '9':
-		return c - '0', true
-	case c >= 'a' && c <= 'f':
-		return c - 'a' + 10, true
-	case c >= 'A' && c <= 'F':
-		return c - 'A' + 10, true
-	}
-	return 0, false
 }
 
 func appendBytea(b []byte, ctx *Context, s string) []byte {
@@ -157,8 +146,8 @@ func parseUUID(text string) (Datum, error) {
 		if len(s) < 2 {
 			return DNull, invalidInput(UUID, text)
 		}
-		high, ok := hexDigit(s[0])
-		low, ok2 := hexDigit(s[1])
+		high, ok := ascii.HexDigit(s[0])
+		low, ok2 := ascii.HexDigit(s[1])
 		if !ok || !ok2 {
 			return DNull, invalidInput(UUID, text)
 		}

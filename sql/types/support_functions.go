@@ -1,15 +1,15 @@
 package types
 
 import (
+	_ "embed"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/checked"
 	"github.com/cairndb/cairn/sql/types/pgdata"
-
-	_ "embed"
 )
 
 // This file defines the built-in functions that CREATE AGGREGATE, CREATE OPERATOR and CREATE TYPE … AS RANGE can name.
@@ -74,7 +74,7 @@ func stateElements(state Datum, n int, element string) ([]Datum, error) {
 
 func defineIntegerTransitions() {
 	add := func(x, y int64) (Datum, error) {
-		if sum, ok := addInt64(x, y); ok {
+		if sum, ok := checked.Add(x, y); ok {
 			return Int(sum), nil
 		}
 		return DNull, typeOutOfRange(Int8)

@@ -5,18 +5,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-)
-
-// The bits of an interval's field mask, as the grammar produces them from PostgreSQL's datetime field numbers.
-const (
-	intervalFullRange     = 0x7fff
-	intervalFullPrecision = 0xffff
-	intervalYear          = 1 << 2
-	intervalMonth         = 1 << 1
-	intervalDay           = 1 << 3
-	intervalHour          = 1 << 10
-	intervalMinute        = 1 << 11
-	intervalSecond        = 1 << 12
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // FromName resolves a built-in type from its qualified name, modifiers and number of [] suffixes. It returns 42704 if
@@ -119,8 +110,8 @@ func typmodOfNumbers(t *T, m []int32) (int32, error) {
 		if len(m) > 2 {
 			return bad("invalid NUMERIC type modifier")
 		}
-		if m[0] < 1 || m[0] > numericMaxPrecision {
-			return bad("NUMERIC precision %d must be between 1 and %d", m[0], numericMaxPrecision)
+		if m[0] < 1 || m[0] > decimal.MaxPrecision {
+			return bad("NUMERIC precision %d must be between 1 and %d", m[0], decimal.MaxPrecision)
 		}
 		scale := int32(0)
 		if len(m) == 2 {
@@ -135,17 +126,17 @@ func typmodOfNumbers(t *T, m []int32) (int32, error) {
 		}
 		return precisionIn(t, m[0])
 	case IntervalOID:
-		fields, precision := m[0], int32(intervalFullPrecision)
-		if len(m) > 1 && m[1] != intervalFullPrecision {
+		fields, precision := m[0], int32(datetime.IntervalFullPrecision)
+		if len(m) > 1 && m[1] != datetime.IntervalFullPrecision {
 			if m[1] < 0 {
 				return bad("INTERVAL(%d) precision must not be negative", m[1])
 			}
 			precision = min(m[1], 6)
 		}
-		if len(m) == 1 && fields == intervalFullRange {
+		if len(m) == 1 && fields == datetime.IntervalFullRange {
 			return -1, nil
 		}
-		return fields&intervalFullRange<<16 | precision, nil
+		return fields&datetime.IntervalFullRange<<16 | precision, nil
 	}
 	return 0, pgerror.Newf(pgerror.Syntax, "type modifier is not allowed for type \"%s\"", t.Name)
 }
@@ -185,24 +176,24 @@ func typmodText(t *T) string {
 
 // intervalFields has the words that follow "interval" for each restricted field mask.
 var intervalFields = map[int32]string{
-	intervalYear:                 " year",
-	intervalMonth:                " month",
-	intervalDay:                  " day",
-	intervalHour:                 " hour",
-	intervalMinute:               " minute",
-	intervalSecond:               " second",
-	intervalYear | intervalMonth: " year to month",
-	intervalDay | intervalHour:   " day to hour",
-	intervalDay | intervalHour | intervalMinute:                  " day to minute",
-	intervalDay | intervalHour | intervalMinute | intervalSecond: " day to second",
-	intervalHour | intervalMinute:                                " hour to minute",
-	intervalHour | intervalMinute | intervalSecond:               " hour to second",
-	intervalMinute | intervalSecond:                              " minute to second",
+	datetime.IntervalYear:                          " year",
+	datetime.IntervalMonth:                         " month",
+	datetime.IntervalDay:                           " day",
+	datetime.IntervalHour:                          " hour",
+	datetime.IntervalMinute:                        " minute",
+	datetime.IntervalSecond:                        " second",
+	datetime.IntervalYear | datetime.IntervalMonth: " year to month",
+	datetime.IntervalDay | datetime.IntervalHour:   " day to hour",
+	datetime.IntervalDay | datetime.IntervalHour | datetime.IntervalMinute:                           " day to minute",
+	datetime.IntervalDay | datetime.IntervalHour | datetime.IntervalMinute | datetime.IntervalSecond: " day to second",
+	datetime.IntervalHour | datetime.IntervalMinute:                                                  " hour to minute",
+	datetime.IntervalHour | datetime.IntervalMinute | datetime.IntervalSecond:                        " hour to second",
+	datetime.IntervalMinute | datetime.IntervalSecond:                                                " minute to second",
 }
 
 func intervalFieldsText(typmod int32) string {
-	text := intervalFields[typmod>>16&intervalFullRange]
-	if precision := typmod & 0xffff; precision != intervalFullPrecision {
+	text := intervalFields[typmod>>16&datetime.IntervalFullRange]
+	if precision := typmod & 0xffff; precision != datetime.IntervalFullPrecision {
 		text += "(" + strconv.Itoa(int(precision)) + ")"
 	}
 	return text
@@ -226,22 +217,22 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 	case NumericOID:
 		return numericCoercion(t.Typmod)
 	case TimeOID:
-		return func(_ *Context, d Datum) (Datum, error) { return Int(roundMicros(d.I, t.Typmod)), nil }
+		return func(_ *Context, d Datum) (Datum, error) { return Int(datetime.RoundMicros(d.I, t.Typmod)), nil }
 	case TimeTZOID:
 		return func(_ *Context, d Datum) (Datum, error) {
-			micros, zone := unpackTimeTZ(d.I)
-			return packTimeTZ(roundMicros(micros, t.Typmod), zone), nil
+			micros, zone := datetime.UnpackTimeTZ(d.I)
+			return TimeTZOf(datetime.RoundMicros(micros, t.Typmod), zone), nil
 		}
 	case TimestampOID, TimestampTZOID:
 		return func(_ *Context, d Datum) (Datum, error) {
-			if isInfiniteTime(d.I) {
+			if datetime.IsInfinite(d.I) {
 				return d, nil
 			}
-			return Int(roundMicros(d.I, t.Typmod)), nil
+			return Int(datetime.RoundMicros(d.I, t.Typmod)), nil
 		}
 	case IntervalOID:
 		return func(_ *Context, d Datum) (Datum, error) {
-			v, err := adjustInterval(d.Interval(), t.Typmod)
+			v, err := datetime.AdjustInterval(d.Interval(), t.Typmod)
 			return IntervalOf(v), err
 		}
 	}
@@ -296,14 +287,14 @@ func IsTypeKeyword(name string) bool {
 // ParseTypeName parses a built-in type name with modifiers and array brackets, such as "numeric(10,2)[]", as the input
 // function of regtype does. It returns 42704 if there is no such type.
 func ParseTypeName(text string) (*T, error) {
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	depth := 0
 	for strings.HasSuffix(s, "]") {
 		open := strings.LastIndexByte(s, '[')
 		if open < 0 {
 			break
 		}
-		s = trimSpace(s[:open])
+		s = ascii.TrimSpace(s[:open])
 		depth++
 	}
 	var modifiers []string
@@ -313,12 +304,12 @@ func ParseTypeName(text string) (*T, error) {
 			return nil, syntaxInType(text)
 		}
 		for part := range strings.SplitSeq(s[open+1:end], ",") {
-			if trimSpace(part) == "" {
+			if ascii.TrimSpace(part) == "" {
 				return nil, syntaxInType(text)
 			}
-			modifiers = append(modifiers, trimSpace(part))
+			modifiers = append(modifiers, ascii.TrimSpace(part))
 		}
-		s = trimSpace(s[:open] + s[end+1:])
+		s = ascii.TrimSpace(s[:open] + s[end+1:])
 	}
 	names, quoted, err := splitQualifiedName(s)
 	if err != nil {
@@ -327,7 +318,7 @@ func ParseTypeName(text string) (*T, error) {
 	if len(names) == 1 && !quoted {
 		words := strings.Join(strings.Fields(names[0]), " ")
 		for mask, fields := range intervalFields {
-			if words == "interval"+fields && (modifiers == nil || mask&intervalSecond != 0) {
+			if words == "interval"+fields && (modifiers == nil || mask&datetime.IntervalSecond != 0) {
 				return FromName([]string{"interval"}, append([]string{strconv.Itoa(int(mask))}, modifiers...), depth)
 			}
 		}
@@ -339,7 +330,7 @@ func ParseTypeName(text string) (*T, error) {
 		}
 	}
 	if t, ok := typesByName[names[len(names)-1]]; ok && t.OID == IntervalOID && len(modifiers) == 1 {
-		modifiers = []string{strconv.Itoa(intervalFullRange), modifiers[0]}
+		modifiers = []string{strconv.Itoa(datetime.IntervalFullRange), modifiers[0]}
 	}
 	return FromName(names, modifiers, depth)
 }
@@ -360,7 +351,7 @@ func SchemaOfName(text string) string {
 // to lower case.
 func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 	invalid := pgerror.New(pgerror.InvalidName, "invalid name syntax")
-	s := trimSpace(text)
+	s := ascii.TrimSpace(text)
 	if s == "" {
 		return nil, false, invalid
 	}
@@ -388,13 +379,13 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 			if i < 0 {
 				i = len(s)
 			}
-			if trimSpace(s[:i]) == "" {
+			if ascii.TrimSpace(s[:i]) == "" {
 				return nil, false, invalid
 			}
-			names = append(names, TruncateName(strings.ToLower(trimSpace(s[:i]))))
+			names = append(names, TruncateName(strings.ToLower(ascii.TrimSpace(s[:i]))))
 			s = s[i:]
 		}
-		s = trimSpace(s)
+		s = ascii.TrimSpace(s)
 		if s == "" {
 			return names, quoted, nil
 		}
@@ -404,6 +395,6 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 		if s[0] != '.' || len(names) == maxNames {
 			return nil, false, invalid
 		}
-		s = trimSpace(s[1:])
+		s = ascii.TrimSpace(s[1:])
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -147,7 +148,7 @@ func encodeDate(d types.Datum) (parquet.Value, bool) {
 }
 
 func encodeTimestamp(d types.Datum) (parquet.Value, bool) {
-	if d.I == types.InfiniteTime || d.I == types.NegativeInfiniteTime {
+	if d.I == datetime.Infinity || d.I == datetime.NegativeInfinity {
 		return parquet.Int64Value(max(d.I, -math.MaxInt64)), true
 	}
 	return parquet.Int64Value(d.I + epochMicros), d.I < math.MaxInt64-epochMicros

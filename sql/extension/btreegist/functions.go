@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/functions"
 )
 
@@ -27,7 +28,7 @@ func defineDistances(d functions.Definitions) {
 		d.Scalar(name+"_dist("+t.Name+","+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if (t == types.Timestamp || t == types.TimestampTZ) &&
 				(isInfinite(a[0]) || isInfinite(a[1])) {
-				return types.IntervalOf(types.IntervalValue{Months: 1<<31 - 1, Days: 1<<31 - 1, Micros: 1<<63 - 1}), nil
+				return types.IntervalOf(datetime.Interval{Months: 1<<31 - 1, Days: 1<<31 - 1, Micros: 1<<63 - 1}), nil
 			}
 			if types.Compare(t, a[0], a[1]) < 0 {
 				a = []types.Datum{a[1], a[0]}
@@ -42,5 +43,5 @@ func defineDistances(d functions.Definitions) {
 }
 
 func isInfinite(timestamp types.Datum) bool {
-	return timestamp.I == types.InfiniteTime || timestamp.I == types.NegativeInfiniteTime
+	return timestamp.I == datetime.Infinity || timestamp.I == datetime.NegativeInfinity
 }

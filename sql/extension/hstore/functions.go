@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 func hstoreOf(pairs []Pair) types.Datum { return types.String(New(pairs).Encode()) }
@@ -268,7 +269,7 @@ func hstoreJSON(s Store, loose bool) string {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		switch b = append(types.AppendJSONString(b, p.Key), ": "...); {
+		switch b = append(json.AppendString(b, p.Key), ": "...); {
 		case p.Null:
 			b = append(b, "null"...)
 		case loose && p.Value == "t":
@@ -278,7 +279,7 @@ func hstoreJSON(s Store, loose bool) string {
 		case loose && wholeJSONNumber.MatchString(p.Value):
 			b = append(b, p.Value...)
 		default:
-			b = types.AppendJSONString(b, p.Value)
+			b = json.AppendString(b, p.Value)
 		}
 	}
 	return string(append(b, '}'))

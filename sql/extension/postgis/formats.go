@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/extension/postgis/spatial/format"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // readers has the beginnings of the names of the functions that read one kind, or any kind.
@@ -301,7 +302,7 @@ func asFeature(c call, t *types.T) (datum, error) {
 		case i != position && f.Name == c.text(4):
 			id = `, "id": ` + string(functions.AppendJSON(nil, c.ctx, f.Type, v))
 		case i != position:
-			key := append(types.AppendJSONString(nil, f.Name), ": "...)
+			key := append(json.AppendString(nil, f.Name), ": "...)
 			properties = append(properties, string(functions.AppendJSON(key, c.ctx, f.Type, v)))
 		case !v.Null:
 			object, err = asGeoJSON(call{args: []datum{v, c.args[2], types.Int(8)}})

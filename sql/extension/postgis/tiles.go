@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/extension/postgis/spatial/format"
 	"github.com/cairndb/cairn/sql/extension/postgis/spatial/planar"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 const defaultTileExtent = 4096
@@ -135,17 +136,17 @@ func (t *tileBuilder) tag(ctx *types.Context, f types.Field, v datum) error {
 
 // tagMembers adds an attribute for each scalar in a JSON object.
 func (t *tileBuilder) tagMembers(document string) error {
-	object, err := types.ParseJSON(types.JSONB, document)
+	object, err := json.ParseJSONB(document)
 	if err != nil {
 		return err
 	}
 	for _, m := range object.Fields {
 		switch m.Value.Kind {
-		case types.JSONString:
+		case json.String:
 			t.layer.Tag(m.Key, m.Value.String)
-		case types.JSONBoolean:
+		case json.Boolean:
 			t.layer.Tag(m.Key, m.Value.Bool)
-		case types.JSONNumber:
+		case json.Number:
 			whole, fraction, _ := strings.Cut(m.Value.Raw, ".")
 			n, err := strconv.ParseInt(whole, 10, 64)
 			if err == nil && strings.Trim(fraction, "0") == "" {

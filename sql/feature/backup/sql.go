@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser/asof"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // This file is the SQL interface of the package. See docs/reference/backups.md.
@@ -149,7 +150,7 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 			return types.DNull
 		}
 		const day = 24 * time.Hour
-		return types.IntervalOf(types.IntervalValue{Days: int32(d / day), Micros: (d % day).Microseconds()})
+		return types.IntervalOf(datetime.Interval{Days: int32(d / day), Micros: (d % day).Microseconds()})
 	}
 	all, err := Schedules(ctx, s.Transaction().Txn())
 	for i := 0; err == nil && i < len(all); i++ {

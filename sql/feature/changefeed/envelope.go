@@ -9,7 +9,9 @@ import (
 	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/functions"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // message is one JSON object for a sink. It is valid until the next one is encoded.
@@ -39,9 +41,9 @@ func (e *encoder) begin(t *rowfeed.Table) {
 	if t == e.table || t == nil {
 		return
 	}
-	e.table, e.names, e.name = t, e.names[:0], types.AppendJSONString(e.name[:0], qualifiedName(t))
+	e.table, e.names, e.name = t, e.names[:0], json.AppendString(e.name[:0], qualifiedName(t))
 	for _, c := range t.Columns {
-		e.names = append(e.names, append(types.AppendJSONString(nil, c.Name), ':'))
+		e.names = append(e.names, append(json.AppendString(nil, c.Name), ':'))
 	}
 }
 
@@ -125,11 +127,11 @@ func (e *encoder) appendHeader(b []byte, op string, at hlc.Timestamp) []byte {
 func (e *encoder) appendSource(b []byte, op string, at hlc.Timestamp) []byte {
 	milliseconds := e.types.Clock.TimeOf(at).UnixMilli()
 	b = fmt.Appendf(b, `,"source":{"connector":"cairn","ts_ms":%d,"snapshot":"%t","db":`, milliseconds, op == "r")
-	b = types.AppendJSONString(b, e.database)
-	b = types.AppendJSONString(append(b, `,"schema":`...), e.table.Schema)
-	b = types.AppendJSONString(append(b, `,"table":`...), e.table.As.Name)
+	b = json.AppendString(b, e.database)
+	b = json.AppendString(append(b, `,"schema":`...), e.table.Schema)
+	b = json.AppendString(append(b, `,"table":`...), e.table.As.Name)
 	b = appendTimestamp(append(b, `,"timestamp":"`...), at)
-	return fmt.Appendf(b, `"},"op":"%s","ts_ms":%d}`, op, types.TimeOf(e.types.ClockTime()).UnixMilli())
+	return fmt.Appendf(b, `"},"op":"%s","ts_ms":%d}`, op, datetime.TimeOf(e.types.ClockTime()).UnixMilli())
 }
 
 // event encodes "resolved", for which t is nil, "truncate" or "drop". It returns nil if the envelope lacks the event.
@@ -166,8 +168,8 @@ func (e *encoder) schema(t *rowfeed.Table, at hlc.Timestamp) (*message, error) {
 			b = append(b, ',')
 		}
 		c := t.Columns[i]
-		b = types.AppendJSONString(fmt.Appendf(b, `{"id":%d,"name":`, c.ID), c.Name)
-		b = types.AppendJSONString(append(b, `,"type":`...), c.Type.Declared())
+		b = json.AppendString(fmt.Appendf(b, `{"id":%d,"name":`, c.ID), c.Name)
+		b = json.AppendString(append(b, `,"type":`...), c.Type.Declared())
 		if c.Missing != nil {
 			value, err := rowenc.DecodeValue(c.Missing, c.Type)
 			if err != nil {
@@ -182,7 +184,7 @@ func (e *encoder) schema(t *rowfeed.Table, at hlc.Timestamp) (*message, error) {
 		if n > 0 {
 			b = append(b, ',')
 		}
-		b = types.AppendJSONString(b, t.Columns[i].Name)
+		b = json.AppendString(b, t.Columns[i].Name)
 	}
 	e.message.value = bytes.ReplaceAll(append(b, "]}"...), []byte("\n"), []byte(" "))
 	return &e.message, nil

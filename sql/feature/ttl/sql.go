@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -88,7 +89,7 @@ func ttlRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 			status.Error = "<insufficient privilege>" // The message may quote a row.
 		}
 		err := emit(types.Int(int64(t.ID)), text(t.Column(expiry.Column).Name),
-			types.IntervalOf(types.IntervalValue{Micros: expiry.TTL.Microseconds()}), text(index), text(state),
+			types.IntervalOf(datetime.Interval{Micros: expiry.TTL.Microseconds()}), text(index), text(state),
 			s.Node().ShowTime(status.Started), s.Node().ShowTime(status.Finished), types.Int(status.Deleted),
 			text(status.Error))
 		if err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -273,7 +274,7 @@ func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys []
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{
-			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(expiry)}, LockTimeout: lockTimeout,
+			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: datetime.TimestampOf(expiry)}, LockTimeout: lockTimeout,
 		}
 		rowKeys, next, err = exec.FindExpired(ctx, env, t.Table, status.Resume)
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // aggregate defines an aggregate that PostgreSQL has no equivalent of (section 14.19.1). Its fields are like those of
@@ -45,9 +46,9 @@ var aggregates = []aggregate{
 	},
 	{"group_concat", "ss*", aString, func() state { return &concatenation{} }, plain},
 	{distinctConcatName, "ss*", aString, func() state { return &distinctConcatenation{} }, plain},
-	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: types.JSONArray}} }, seesNulls},
+	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: json.Array}} }, seesNulls},
 	{
-		"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} },
+		"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: json.Object}} },
 		seesNulls,
 	},
 }
@@ -200,7 +201,7 @@ func (s *collection) add(c *call) {
 	if !c.reserve(s.size) {
 		return
 	}
-	if s.all.Kind == types.JSONArray {
+	if s.all.Kind == json.Array {
 		s.all.Items = append(s.all.Items, *c.jsonOf(0))
 	} else {
 		s.all.Fields = append(s.all.Fields, c.member(0))

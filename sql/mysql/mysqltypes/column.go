@@ -14,6 +14,8 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
@@ -28,8 +30,8 @@ var (
 
 // The bounds of TIMESTAMP.
 var (
-	firstTimestamp = types.TimestampOf(time.Unix(1, 0))
-	lastTimestamp  = types.TimestampOf(time.Unix(math.MaxInt32, 999_999_000))
+	firstTimestamp = datetime.TimestampOf(time.Unix(1, 0))
+	lastTimestamp  = datetime.TimestampOf(time.Unix(math.MaxInt32, 999_999_000))
 )
 
 // Storage returns the Cairn type in which the column is stored, without a collation.
@@ -200,7 +202,7 @@ func Zero(t *declaration.Type, storage *types.T) types.Datum {
 	case Bits:
 		return types.String(strings.Repeat("0", t.Length))
 	case Time:
-		return types.IntervalOf(types.IntervalValue{})
+		return types.IntervalOf(datetime.Interval{})
 	case JSON:
 		return types.String("null")
 	case Date, Datetime:
@@ -342,7 +344,7 @@ func (s *storing) whole(c *call) *apd.Decimal {
 	if c.class(0) == Double {
 		return s.digits(c, 0)
 	}
-	return types.RoundNumeric(s.number(c), 0)
+	return decimal.Round(s.number(c), 0)
 }
 
 // truncateDouble removes the fraction of the value being stored if it is a double, as YEAR and BIT do.
@@ -484,7 +486,7 @@ func (s *storing) temporal(c *call) types.Datum {
 	case types.DateOID:
 		d = dateDatum(m)
 	case types.TimestampTZOID:
-		d.I = types.ToUTC(c.location(), d.I)
+		d.I = datetime.ToUTC(c.location(), d.I)
 	}
 	if strict.null || s.Name == "timestamp" && (d.I < firstTimestamp || d.I > lastTimestamp) {
 		return c.fail(

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/decimal"
 	"github.com/cairndb/cairn/sql/types/declaration"
 )
 
@@ -222,11 +223,11 @@ func parseDecimal(number string) *apd.Decimal {
 	d, _, err := apd.NewFromString(shortened(number, f))
 	switch {
 	case math.Abs(f) > math.Pow10(farBeyond):
-		return types.RoundNumeric(apd.New(int64(math.Copysign(1, f)), farBeyond), 0)
+		return decimal.Round(apd.New(int64(math.Copysign(1, f)), farBeyond), 0)
 	case err != nil || d.Form != apd.Finite:
 		return new(apd.Decimal)
 	}
-	return types.RoundNumeric(d, int64(min(max(-d.Exponent, 0), farBeyond)))
+	return decimal.Round(d, int64(min(max(-d.Exponent, 0), farBeyond)))
 }
 
 // shortened cuts a very long numeric literal down to at most about 1,000 digits, because parsing takes time quadratic
@@ -281,7 +282,7 @@ func (c *call) wholeNumber(i int) *big.Int {
 	default:
 		d = c.decimal(i)
 	}
-	n, _ := new(big.Int).SetString(types.RoundNumeric(d, 0).Text('f'), 10)
+	n, _ := new(big.Int).SetString(decimal.Round(d, 0).Text('f'), 10)
 	return n
 }
 
@@ -307,7 +308,7 @@ func (c *call) castInteger(i int) uint64 {
 // fitDecimal rounds to a scale. If the result exceeds the precision, it returns the nearest number that fits, and
 // false.
 func fitDecimal(d *apd.Decimal, precision, scale int) (*apd.Decimal, bool) {
-	if d = types.RoundNumeric(d, int64(scale)); d.IsZero() || d.NumDigits() <= int64(precision) {
+	if d = decimal.Round(d, int64(scale)); d.IsZero() || d.NumDigits() <= int64(precision) {
 		return d, true
 	}
 	most := parseDecimal(strings.Repeat("9", precision-scale) + "." + strings.Repeat("9", scale))

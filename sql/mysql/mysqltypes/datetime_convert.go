@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // In this package, a datetime is a DATE or DATETIME value: the session's local time, held in a time.Time in UTC. A
@@ -21,10 +22,10 @@ const (
 
 func midnight(m time.Time) time.Time { return m.Truncate(day) }
 
-func datetimeDatum(m time.Time) types.Datum { return types.Int(types.TimestampOf(m)) }
+func datetimeDatum(m time.Time) types.Datum { return types.Int(datetime.TimestampOf(m)) }
 
 func dateDatum(m time.Time) types.Datum {
-	return types.Int(types.DaysOf(m.Year(), int(m.Month()), m.Day()))
+	return types.Int(datetime.DaysOf(m.Year(), int(m.Month()), m.Day()))
 }
 
 // durationDatum returns a TIME, clamped to its range with a warning.
@@ -34,7 +35,7 @@ func (c *call) durationDatum(d time.Duration) types.Datum {
 			Error(1292, pgerror.DatetimeFieldOverflow, "Truncated incorrect time value: '%s'", formatDuration(d, -1)))
 		d = max(min(d, maxDuration), -maxDuration)
 	}
-	return types.IntervalOf(types.IntervalValue{Micros: d.Microseconds()})
+	return types.IntervalOf(datetime.Interval{Micros: d.Microseconds()})
 }
 
 // digitsLike returns the fractional seconds precision of a result computed from the given types, or -1 if it varies.
@@ -63,7 +64,7 @@ func (c *call) location() *time.Location {
 
 // local converts a timestamptz value to a datetime in the session's time zone.
 func (c *call) local(timestamp int64) time.Time {
-	return types.TimeOf(types.ToLocal(c.location(), timestamp))
+	return datetime.TimeOf(datetime.ToLocal(c.location(), timestamp))
 }
 
 func (c *call) now() time.Time { return c.local(c.ctx.StatementTime) }
@@ -79,12 +80,12 @@ func (c *call) datetimeWithClass(i int) (m time.Time, class Class) {
 	ok, d := true, c.values[i]
 	switch class = c.class(i); {
 	case class == Date:
-		timestamp, err := types.DateToTimestamp(d.I)
-		m, ok = types.TimeOf(timestamp), err == nil
+		timestamp, err := datetime.DateToTimestamp(d.I)
+		m, ok = datetime.TimeOf(timestamp), err == nil
 	case c.types[i].OID == types.TimestampTZOID:
 		m = c.local(d.I)
 	case class == Datetime:
-		m = types.TimeOf(d.I)
+		m = datetime.TimeOf(d.I)
 	case class == Time:
 		m, class = midnight(c.now()).Add(c.duration(i)), Datetime
 	case class.IsNumber():
@@ -92,7 +93,7 @@ func (c *call) datetimeWithClass(i int) (m time.Time, class Class) {
 	default:
 		text, offset, zoned := cutZone(strings.Trim(c.text(i), `"`))
 		if m, class, ok = parseDatetime(text); ok && zoned {
-			m = c.local(types.TimestampOf(m.Add(-offset)))
+			m = c.local(datetime.TimestampOf(m.Add(-offset)))
 		}
 	}
 	if !ok || m.Year() < 0 || m.Year() > maxYear {

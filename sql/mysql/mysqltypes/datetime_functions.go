@@ -10,6 +10,8 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // calendarFunctions are the date and time functions (section 14.7). Units are passed as strings, such as "DAY_HOUR".
@@ -132,7 +134,7 @@ func quarter(m time.Time) int { return (int(m.Month()) + 2) / 3 }
 
 func lastDay(m time.Time) time.Time { return time.Date(m.Year(), m.Month()+1, 0, 0, 0, 0, 0, time.UTC) }
 
-func universal(c *call) time.Time { return types.TimeOf(c.ctx.StatementTime) }
+func universal(c *call) time.Time { return datetime.TimeOf(c.ctx.StatementTime) }
 
 func ofDatetime(part func(time.Time) int) func(*call) types.Datum {
 	return func(c *call) types.Datum { return types.Int(int64(part(c.datetime(0)))) }
@@ -447,11 +449,11 @@ func Zone(name string) (*time.Location, bool) {
 		return time.UTC, true
 	}
 	if strings.IndexAny(name, "+-0123456789") == 0 {
-		// Reject a malformed offset here, because types.LoadLocation would accept it as a POSIX zone, in which the sign
+		// Reject a malformed offset here, because datetime.LoadLocation would accept it as a POSIX zone, in which the sign
 		// is reversed.
 		return nil, false
 	}
-	zone, err := types.LoadLocation(name)
+	zone, err := datetime.LoadLocation(name)
 	return zone, err == nil
 }
 
@@ -461,7 +463,7 @@ func convertZone(c *call) types.Datum {
 	if !known || !alsoKnown {
 		return types.DNull
 	}
-	return c.temporalResult(types.TimeOf(types.ToLocal(to, types.ToUTC(from, types.TimestampOf(c.datetime(0))))))
+	return c.temporalResult(datetime.TimeOf(datetime.ToLocal(to, datetime.ToUTC(from, datetime.TimestampOf(c.datetime(0))))))
 }
 
 // lastUnixTime is the largest Unix time that MySQL supports, around the end of the year 3000.
@@ -471,8 +473,8 @@ func fromUnixTime(c *call) types.Datum {
 	if seconds := c.double(0); seconds < 0 || seconds > lastUnixTime {
 		return types.DNull
 	}
-	micros, _ := quotient(types.RoundNumeric(c.decimal(0), 6), apd.New(1, -6), 0).Int64()
-	m := c.local(types.TimestampOf(time.UnixMicro(micros)))
+	micros, _ := quotient(decimal.Round(c.decimal(0), 6), apd.New(1, -6), 0).Int64()
+	m := c.local(datetime.TimestampOf(time.UnixMicro(micros)))
 	if c.has(1) {
 		return c.formatted(m, nil)
 	}
@@ -483,10 +485,10 @@ func unixTime(c *call) types.Datum {
 	timestamp := c.ctx.StatementTime
 	if c.has(0) {
 		if timestamp = c.values[0].I; c.types[0].OID != types.TimestampTZOID {
-			timestamp = types.ToUTC(c.location(), types.TimestampOf(c.datetime(0)))
+			timestamp = datetime.ToUTC(c.location(), datetime.TimestampOf(c.datetime(0)))
 		}
 	}
-	moment := types.TimeOf(timestamp)
+	moment := datetime.TimeOf(timestamp)
 	if moment.Unix() < 0 || moment.Unix() > lastUnixTime {
 		moment = time.Unix(0, 0)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // jsonFunctions are the JSON functions (section 14.17). JSON values are stored as jsonb, which has the same key order
@@ -49,7 +50,7 @@ var jsonFunctions = []function{
 	},
 	{
 		"json_quote", "s", always(types.Text),
-		func(c *call) types.Datum { return c.string(string(types.AppendJSONString(nil, c.text(0)))) }, plain,
+		func(c *call) types.Datum { return c.string(string(json.AppendString(nil, c.text(0)))) }, plain,
 	},
 	{"json_remove", "js*", aJSON, jsonRemove, plain},
 	{"json_replace", "jss*", aJSON, changing(setAt(false, true)), seesNulls},
@@ -62,19 +63,19 @@ var jsonFunctions = []function{
 		return types.Bool(err == nil && (c.class(0) == String || c.class(0) == JSON))
 	}, plain},
 	{"json_value", "js", aText, jsonAt(1, func(c *call, v *document) types.Datum {
-		c.null = c.null || v.Kind == types.JSONNull || v.Kind == types.JSONArray || v.Kind == types.JSONObject
+		c.null = c.null || v.Kind == json.Null || v.Kind == json.Array || v.Kind == json.Object
 		return types.String(cmp.Or(v.String, strings.Trim(c.jsonDatum(v).S, `"`)))
 	}), plain},
 }
 
 // document is a parsed JSON value that belongs to one call, which may modify it.
-type document = types.JSONValue
+type document = json.Value
 
 // partBytes is the estimated memory per array element or object member of a document, including the spare capacity of
 // the slice that holds it.
 const partBytes = 256
 
-func jsonString(s string) *document { return &document{Kind: types.JSONString, String: s} }
+func jsonString(s string) *document { return &document{Kind: json.String, String: s} }
 
 // document parses an argument that is a JSON value or JSON text.
 func (c *call) document(i int) *document {
@@ -94,7 +95,7 @@ func (c *call) document(i int) *document {
 	var v *document
 	// Reserve for the normalized text, which can be longer than the argument because exponents have been expanded.
 	if err == nil && c.reserve(3*int64(len(text))) {
-		v, err = types.ParseJSON(types.JSONB, text)
+		v, err = json.ParseJSONB(text)
 	}
 	if v == nil {
 		c.fail(err)
@@ -109,9 +110,9 @@ func (c *call) jsonOf(i int) *document {
 	case c.values[i].Null:
 		return &document{Raw: "null"}
 	case c.types[i].OID == types.BooleanOID:
-		return &document{Kind: types.JSONBoolean, Bool: c.values[i].Bool(), Raw: strconv.FormatBool(c.values[i].Bool())}
+		return &document{Kind: json.Boolean, Bool: c.values[i].Bool(), Raw: strconv.FormatBool(c.values[i].Bool())}
 	case class.IsNumber():
-		return &document{Kind: types.JSONNumber, Raw: c.decimal(i).Text('f')}
+		return &document{Kind: json.Number, Raw: c.decimal(i).Text('f')}
 	case class == JSON:
 		return c.document(i)
 	case class == Binary || class == Bits:
@@ -139,10 +140,10 @@ func asJSON(c *call) types.Datum {
 }
 
 func asArray(v *document) *document {
-	if v.Kind == types.JSONArray {
+	if v.Kind == json.Array {
 		return v
 	}
-	return &document{Kind: types.JSONArray, Items: []document{*v}}
+	return &document{Kind: json.Array, Items: []document{*v}}
 }
 
 // parts returns the elements of an array or the values of an object.
@@ -157,7 +158,7 @@ func parts(v *document) (all []*document) {
 }
 
 func partsOrSelf(v *document) []*document {
-	if v.Kind == types.JSONArray || v.Kind == types.JSONObject {
+	if v.Kind == json.Array || v.Kind == json.Object {
 		return parts(v)
 	}
 	return []*document{v}
@@ -180,12 +181,12 @@ func (c *call) contains(target, candidate *document) bool {
 	switch {
 	case c.stops():
 		return false
-	case target.Kind == types.JSONArray:
+	case target.Kind == json.Array:
 		return !slices.ContainsFunc(asArray(candidate).Items, func(sought document) bool {
 			return !slices.ContainsFunc(target.Items, func(v document) bool { return c.contains(&v, &sought) })
 		})
-	case target.Kind == types.JSONObject && candidate.Kind == types.JSONObject:
-		return !slices.ContainsFunc(candidate.Fields, func(f types.JSONMember) bool {
+	case target.Kind == json.Object && candidate.Kind == json.Object:
+		return !slices.ContainsFunc(candidate.Fields, func(f json.Member) bool {
 			return target.Field(f.Key) == nil || !c.contains(target.Field(f.Key), &f.Value)
 		})
 	}
@@ -193,8 +194,8 @@ func (c *call) contains(target, candidate *document) bool {
 }
 
 func (c *call) overlaps(a, b *document) bool {
-	if a.Kind == types.JSONObject && b.Kind == types.JSONObject {
-		return slices.ContainsFunc(a.Fields, func(f types.JSONMember) bool {
+	if a.Kind == json.Object && b.Kind == json.Object {
+		return slices.ContainsFunc(a.Fields, func(f json.Member) bool {
 			return c.stops() || b.Field(f.Key) != nil && equalJSON(&f.Value, b.Field(f.Key))
 		})
 	}
@@ -204,7 +205,7 @@ func (c *call) overlaps(a, b *document) bool {
 }
 
 func jsonArray(c *call) types.Datum {
-	array := &document{Kind: types.JSONArray}
+	array := &document{Kind: json.Array}
 	for i := range c.values {
 		array.Items = append(array.Items, *c.jsonOf(i))
 	}
@@ -219,7 +220,7 @@ func jsonObject(c *call) types.Datum {
 	if len(c.values)%2 != 0 {
 		return c.fail(wrongCount())
 	}
-	object := &document{Kind: types.JSONObject}
+	object := &document{Kind: json.Object}
 	for i := 0; c.has(i); i += 2 {
 		object.Fields = append(object.Fields, c.member(i))
 	}
@@ -227,11 +228,11 @@ func jsonObject(c *call) types.Datum {
 }
 
 // member returns two arguments as a key and its value.
-func (c *call) member(i int) types.JSONMember {
+func (c *call) member(i int) json.Member {
 	if c.values[i].Null {
 		c.fail(Error(3158, pgerror.NullValueNotAllowed, "JSON documents may not contain NULL member names"))
 	}
-	return types.JSONMember{Key: c.optionalText(i, ""), Value: *c.jsonOf(i + 1)}
+	return json.Member{Key: c.optionalText(i, ""), Value: *c.jsonOf(i + 1)}
 }
 
 // jsonAt builds the implementation of a function such as JSON_LENGTH(doc[, path]). The parameter place is the index of
@@ -251,16 +252,16 @@ func jsonAt(place int, compute func(*call, *document) types.Datum) func(*call) t
 }
 
 func jsonKeys(c *call, v *document) types.Datum {
-	keys := &document{Kind: types.JSONArray}
+	keys := &document{Kind: json.Array}
 	for _, f := range v.Fields {
 		keys.Items = append(keys.Items, *jsonString(f.Key))
 	}
-	c.null = c.null || v.Kind != types.JSONObject
+	c.null = c.null || v.Kind != json.Object
 	return c.jsonDatum(keys)
 }
 
 func jsonExtract(c *call) types.Datum {
-	v, found, several := c.document(0), &document{Kind: types.JSONArray}, c.has(2)
+	v, found, several := c.document(0), &document{Kind: json.Array}, c.has(2)
 	bytes := int64(0)
 	for i := 1; c.has(i); i++ {
 		p := c.path(i)
@@ -310,7 +311,7 @@ func jsonSearch(c *call) types.Datum {
 			return types.DNull
 		}
 	}
-	root, all, found := c.document(0), c.wantsAll(), &document{Kind: types.JSONArray}
+	root, all, found := c.document(0), c.wantsAll(), &document{Kind: json.Array}
 	within := map[*document]bool{root: !c.has(4)}
 	for i := 4; c.has(i); i++ {
 		for _, part := range c.path(i).find(c, root) {
@@ -325,7 +326,7 @@ func jsonSearch(c *call) types.Datum {
 		if c.stops() || !c.reserve(bytes) {
 			return
 		}
-		if inside = inside || within[v]; inside && v.Kind == types.JSONString &&
+		if inside = inside || within[v]; inside && v.Kind == json.String &&
 			(characters{}).like(c, v.String, c.text(2), c.optionalText(3, `\`)) {
 			found.Items, bytes = append(found.Items, *jsonString(path)), bytes+partBytes+4*int64(len(path))
 		}
@@ -371,16 +372,16 @@ func setAt(adds, replaces bool) func(*call, *document, path, *document) {
 		switch parent, last := p.parent(c, root); {
 		case parent == nil || !adds:
 		case last.kind == elementStep:
-			*parent = document{Kind: types.JSONArray, Items: append(asArray(parent).Items, *value)}
-		case parent.Kind == types.JSONObject:
-			parent.Fields = append(parent.Fields, types.JSONMember{Key: last.key, Value: *value})
+			*parent = document{Kind: json.Array, Items: append(asArray(parent).Items, *value)}
+		case parent.Kind == json.Object:
+			parent.Fields = append(parent.Fields, json.Member{Key: last.key, Value: *value})
 		}
 	}
 }
 
 func appendAt(c *call, root *document, p path, value *document) {
 	if v := p.first(c, root); v != nil {
-		*v = document{Kind: types.JSONArray, Items: append(asArray(v).Items, *value)}
+		*v = document{Kind: json.Array, Items: append(asArray(v).Items, *value)}
 	}
 }
 
@@ -388,7 +389,7 @@ func insertAt(c *call, root *document, p path, value *document) {
 	parent, last := p.parent(c, root)
 	if last.kind != elementStep {
 		c.fail(Error(3165, pgerror.InvalidJSONSubscript, "A path expression is not a path to a cell in an array"))
-	} else if parent != nil && parent.Kind == types.JSONArray {
+	} else if parent != nil && parent.Kind == json.Array {
 		parent.Items = slices.Insert(parent.Items,
 			max(min(last.from.in(len(parent.Items)), len(parent.Items)), 0), *value)
 	}
@@ -405,7 +406,7 @@ func jsonRemove(c *call) types.Datum {
 				Error(3153, pgerror.InvalidJSONSubscript, "The path expression '$' is not allowed in this context"))
 		case parent == nil:
 		case last.kind == memberStep:
-			parent.Fields = slices.DeleteFunc(parent.Fields, func(f types.JSONMember) bool { return f.Key == last.key })
+			parent.Fields = slices.DeleteFunc(parent.Fields, func(f json.Member) bool { return f.Key == last.key })
 		default:
 			if at := last.from.in(len(parent.Items)); at >= 0 && at < len(parent.Items) {
 				parent.Items = slices.Delete(parent.Items, at, at+1)
@@ -427,29 +428,29 @@ func merging(merge func(c *call, a, b *document) *document) func(*call) types.Da
 
 // patched implements JSON_MERGE_PATCH (RFC 7396).
 func (c *call) patched(v, patch *document) *document {
-	if patch.Kind != types.JSONObject {
+	if patch.Kind != json.Object {
 		return patch
 	}
-	if v == nil || v.Kind != types.JSONObject {
-		v = &document{Kind: types.JSONObject}
+	if v == nil || v.Kind != json.Object {
+		v = &document{Kind: json.Object}
 	}
 	for _, f := range patch.Fields {
 		if c.stops() {
 			break
 		}
 		value := *c.patched(v.Field(f.Key), &f.Value)
-		if v.Fields = slices.DeleteFunc(v.Fields, func(old types.JSONMember) bool {
+		if v.Fields = slices.DeleteFunc(v.Fields, func(old json.Member) bool {
 			return old.Key == f.Key
-		}); value.Kind != types.JSONNull {
-			v.Fields = append(v.Fields, types.JSONMember{Key: f.Key, Value: value})
+		}); value.Kind != json.Null {
+			v.Fields = append(v.Fields, json.Member{Key: f.Key, Value: value})
 		}
 	}
 	return v
 }
 
 func (c *call) preserved(a, b *document) *document {
-	if a.Kind != types.JSONObject || b.Kind != types.JSONObject {
-		return &document{Kind: types.JSONArray, Items: slices.Concat(asArray(a).Items, asArray(b).Items)}
+	if a.Kind != json.Object || b.Kind != json.Object {
+		return &document{Kind: json.Array, Items: slices.Concat(asArray(a).Items, asArray(b).Items)}
 	}
 	for _, f := range b.Fields {
 		if c.stops() {
@@ -470,14 +471,14 @@ func (c *call) appendPretty(b []byte, v *document, newLine string) []byte {
 		b, _ = v.AppendJSONB(b) // This cannot fail, because the value was parsed from that form.
 		return b
 	}
-	brackets := map[types.JSONKind]string{types.JSONArray: "[]", types.JSONObject: "{}"}[v.Kind]
+	brackets := map[json.Kind]string{json.Array: "[]", json.Object: "{}"}[v.Kind]
 	before := brackets[0]
 	for i, part := range all {
 		if !c.reserve(3 * int64(len(b))) {
 			break
 		}
-		if b = append(append(b, before), newLine+"  "...); v.Kind == types.JSONObject {
-			b = append(types.AppendJSONString(b, v.Fields[i].Key), ": "...)
+		if b = append(append(b, before), newLine+"  "...); v.Kind == json.Object {
+			b = append(json.AppendString(b, v.Fields[i].Key), ": "...)
 		}
 		b, before = c.appendPretty(b, part, newLine+"  "), ','
 	}
@@ -486,13 +487,13 @@ func (c *call) appendPretty(b []byte, v *document, newLine string) []byte {
 
 func jsonType(c *call) types.Datum {
 	v := c.document(0)
-	if v.Kind == types.JSONNumber && !strings.Contains(v.Raw, ".") {
+	if v.Kind == json.Number && !strings.Contains(v.Raw, ".") {
 		return types.String("INTEGER")
 	}
 	return types.String(
 		[...]string{
-			types.JSONNull: "NULL", types.JSONString: "STRING", types.JSONNumber: "DOUBLE",
-			types.JSONBoolean: "BOOLEAN", types.JSONArray: "ARRAY", types.JSONObject: "OBJECT",
+			json.Null: "NULL", json.String: "STRING", json.Number: "DOUBLE",
+			json.Boolean: "BOOLEAN", json.Array: "ARRAY", json.Object: "OBJECT",
 		}[v.Kind],
 	)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // path is a parsed JSON path (section 13.5, "JSON Path Syntax").
@@ -60,7 +60,7 @@ func pathKey(key string) string {
 	if identifier.MatchString(key) {
 		return key
 	}
-	return string(types.AppendJSONString(nil, key))
+	return string(json.AppendString(nil, key))
 }
 
 func parseCell(text string) cell {
@@ -81,7 +81,7 @@ func parsePath(text string) (p path, ok bool) {
 		case key == "*":
 			s.kind = membersStep
 		case strings.HasPrefix(key, `"`):
-			v, err := types.ParseJSON(types.JSONB, key)
+			v, err := json.ParseJSONB(key)
 			if err != nil {
 				return nil, false
 			}
@@ -163,7 +163,7 @@ func (s step) follow(v *document, visit func(*document)) {
 				visit(&v.Fields[i].Value)
 			}
 		}
-	case v.Kind == types.JSONArray:
+	case v.Kind == json.Array:
 		for i := max(s.from.in(len(v.Items)), 0); i <= s.to.in(len(v.Items)) && i < len(v.Items); i++ {
 			visit(&v.Items[i])
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // operators implements the operators that differ from PostgreSQL's even for operands of the same type (sections 14.6.1
@@ -20,7 +21,7 @@ import (
 var operators = []function{
 	{"divide", "nn", func(a []*types.T) *types.T { return max(widest(a), Decimal).Type() }, divide, plain},
 	{"rescale", "ni", always(types.Numeric), func(c *call) types.Datum {
-		return types.Decimal(types.RoundNumeric(c.decimal(0), min(max(c.integer(1), 0), MaxScale)))
+		return types.Decimal(decimal.Round(c.decimal(0), min(max(c.integer(1), 0), MaxScale)))
 	}, plain},
 	{"unsigned", "n", func(a []*types.T) *types.T { return a[0] }, func(c *call) types.Datum {
 		if c.class(0) == Integer && c.values[0].I < 0 || c.class(0) == Decimal && !isUint64(c.decimal(0)) {
@@ -32,7 +33,7 @@ var operators = []function{
 	{"quotient", "nn", always(types.Numeric), func(c *call) types.Datum {
 		q := divide(c)
 		if !q.Null {
-			q = types.Decimal(types.RoundNumeric(q.Decimal(), min(scaleOf(c.decimal(0))+DivisionIncrement, MaxScale)))
+			q = types.Decimal(decimal.Round(q.Decimal(), min(scaleOf(c.decimal(0))+DivisionIncrement, MaxScale)))
 		}
 		return q
 	}, plain},
@@ -283,14 +284,14 @@ func rounding(exact apd.Rounder, approximate func(float64) float64) func(*call) 
 func roundDecimal(d *apd.Decimal, digits int64, how apd.Rounder) *apd.Decimal {
 	digits = min(max(digits, -2*MaxPrecision), MaxScale)
 	if how == apd.RoundHalfUp {
-		return types.RoundNumeric(types.RoundNumeric(d, digits), max(digits, 0))
+		return decimal.Round(decimal.Round(d, digits), max(digits, 0))
 	}
 	cut := quotient(d, apd.New(1, 0), digits)
 	if away := how == apd.RoundCeiling && !d.Negative || how == apd.RoundFloor && d.Negative; away && cut.Cmp(d) != 0 {
 		cut.Coeff.Add(&cut.Coeff, apd.NewBigInt(1))
 		cut.Negative = d.Negative
 	}
-	return types.RoundNumeric(cut, max(digits, 0))
+	return decimal.Round(cut, max(digits, 0))
 }
 
 // convertBase implements CONV. A negative base means that the number is signed.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // MySQL's zero date, 0000-00-00, is stored as -infinity, which also sorts before all other dates.
@@ -12,7 +13,7 @@ import (
 const zeroDatetimeText = "0000-00-00 00:00:00.000000"
 
 // zeroDate is the zero date of both classes, Date and Datetime.
-var zeroDate = types.Int(types.NegativeInfiniteTime)
+var zeroDate = types.Int(datetime.NegativeInfinity)
 
 // isZeroDate reports whether an argument is the zero date, the number 0, or the text of the date in either dialect.
 func (c *call) isZeroDate(i int) bool {

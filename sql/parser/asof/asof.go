@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Layout formats a time.Time in UTC so that Parse reads it.
@@ -35,7 +36,7 @@ func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
 
 // Ago adds a negative interval to the statement timestamp.
 func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
-	instant, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
+	instant, err := datetime.AddIntervalTZ(ctx.Zone(), ctx.StatementTime, interval.Interval())
 	if err != nil {
 		return hlc.Timestamp{}, err
 	}
@@ -46,7 +47,7 @@ func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 	// Times of day do not measure an interval in which the clocks were set back.
 	if calendar := ctx.Clock.Calendar(); calendar.Last().Lead != 0 {
 		now, _ := At(ctx.Clock, ctx.StatementTime)
-		at := calendar.Before(now, types.TimeOf(ctx.StatementTime).Sub(types.TimeOf(instant)))
+		at := calendar.Before(now, datetime.TimeOf(ctx.StatementTime).Sub(datetime.TimeOf(instant)))
 		if at.Time().Sub(calendar.Time(at)) < calendar.Last().Lead {
 			return at, nil
 		}
@@ -57,9 +58,9 @@ func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 // At converts a timestamptz to a timestamp, by the calendar of clock unless that is nil. Values that are out of range
 // are clamped.
 func At(clock *hlc.Clock, micros int64) (hlc.Timestamp, error) {
-	unix := micros + types.EpochMicros
+	unix := micros + datetime.EpochMicros
 	switch {
-	case micros > math.MaxInt64-types.EpochMicros || unix > math.MaxInt64/1000:
+	case micros > math.MaxInt64-datetime.EpochMicros || unix > math.MaxInt64/1000:
 		return hlc.Timestamp{WallTime: math.MaxInt64}, nil // far in the future
 	case unix <= 0:
 		return hlc.Timestamp{}, nil // before 1970

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // jsonTable lowers JSON_TABLE to a lateral subquery. Each path becomes one SELECT, whose nested paths are the branches
@@ -198,7 +198,7 @@ func (t *jsonTable) column(level string, column *pg.JsonTableColumn) parser.Expr
 		return castTo(columnNamed(level, "n"), t.typeOf(column))
 	}
 	var path parser.Expression = impliedConstant(parser.StringConstant,
-		"$."+string(types.AppendJSONString(nil, column.Name)))
+		"$."+string(json.AppendString(nil, column.Name)))
 	if column.Pathspec != nil {
 		path = t.c.expression(column.Pathspec.String_)
 	}

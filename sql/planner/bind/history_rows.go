@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // RowChange is the net effect of a transaction on one row. It is valid only while it is visited.
@@ -100,7 +101,7 @@ func (r *changeReader) Next() ([]types.Datum, bool, error) {
 	}
 	if change.At != r.at {
 		// The time is rounded up to a microsecond, so that a read at that time sees the change.
-		r.at, r.times[0] = change.At, types.Int(types.TimestampOf(r.types.Clock.TimeOf(change.At.Prev()))+1)
+		r.at, r.times[0] = change.At, types.Int(datetime.TimestampOf(r.types.Clock.TimeOf(change.At.Prev()))+1)
 		for i, at := range []hlc.Timestamp{change.At.Prev(), change.At} {
 			exact, err := types.Parse(r.types, types.Numeric, fmt.Sprintf("%d.%010d", at.WallTime, at.Logical))
 			if err != nil {

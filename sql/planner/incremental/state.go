@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Function is an aggregate function that a view can maintain.
@@ -263,14 +264,14 @@ func (a Aggregate) numericResult(terms []term) (_ types.Datum, err error) {
 }
 
 func (a Aggregate) intervalResult(terms []term) (types.Datum, error) {
-	var infinite types.IntervalValue
+	var infinite datetime.Interval
 	for i := range terms {
 		var err error
 		switch terms[i].class {
 		case positiveInfinity:
-			infinite, err = types.AddIntervals(infinite, types.InfiniteInterval(1))
+			infinite, err = datetime.AddIntervals(infinite, datetime.InfiniteInterval(1))
 		case negativeInfinity:
-			infinite, err = types.AddIntervals(infinite, types.InfiniteInterval(-1))
+			infinite, err = datetime.AddIntervals(infinite, datetime.InfiniteInterval(-1))
 		}
 		if err != nil {
 			return types.DNull, err
@@ -289,9 +290,9 @@ func (a Aggregate) intervalResult(terms []term) (types.Datum, error) {
 		}
 		fields[i] = terms[i].total.Int64()
 	}
-	v, err := types.NewInterval(fields[0], fields[1], fields[2])
+	v, err := datetime.NewInterval(fields[0], fields[1], fields[2])
 	if err == nil && a.Function == Average {
-		v, err = types.DivideInterval(v, float64(terms[0].count))
+		v, err = datetime.DivideInterval(v, float64(terms[0].count))
 	}
 	return types.IntervalOf(v), err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // compareDates rewrites a comparison of a date with a constant timestamp at midnight as a comparison of two dates,
@@ -87,7 +88,7 @@ func (o *optimizer) compareInKeyType(key plan.Scalar, operator string, value pla
 	// A local time that a change of clocks skips or repeats is read with the smaller of the two offsets, so it can
 	// stand for a later instant than the local times after it. The lower bound therefore uses the smallest offset
 	// within a day, which is the largest change that a zone has made.
-	day := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 24 * 3600e6}), T: types.Interval}
+	day := &plan.Constant{Value: types.IntervalOf(datetime.Interval{Micros: 24 * 3600e6}), T: types.Interval}
 	local := &plan.Extremum{Least: true, T: types.Timestamp, Arguments: []plan.Scalar{
 		convert(value, types.Timestamp),
 		apply("+", convert(apply("-", value, day), types.Timestamp), day),

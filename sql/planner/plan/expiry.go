@@ -3,6 +3,7 @@ package plan
 import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Unexpired returns the condition that hides the expired rows of a table with row TTL. column is the TTL column.
@@ -16,7 +17,7 @@ func Unexpired(t *catalog.Table, column Scalar) (Scalar, error) {
 		return nil, err
 	}
 	// The argument serves EXPLAIN, and the comparison of conditions.
-	ttl := &Constant{Value: types.IntervalOf(types.IntervalValue{Micros: e.TTL.Microseconds()}), T: types.Interval}
+	ttl := &Constant{Value: types.IntervalOf(datetime.Interval{Micros: e.TTL.Microseconds()}), T: types.Interval}
 	f := types.Overload{
 		Name: "ttl_cutoff", Volatility: 's', Return: types.TimestampTZ, Meaning: types.ExpiryCutoff,
 		Traits: types.FixedInStatement,
@@ -24,7 +25,7 @@ func Unexpired(t *catalog.Table, column Scalar) (Scalar, error) {
 	cutoff := DeclaredCall(f, []Scalar{ttl},
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			if t.Past != nil {
-				return types.Int(e.Cutoff(types.TimestampOf(ctx.Clock.TimeOf(t.Past.At)))), nil
+				return types.Int(e.Cutoff(datetime.TimestampOf(ctx.Clock.TimeOf(t.Past.At)))), nil
 			}
 			return types.Int(e.Cutoff(ctx.ExpiryTime)), nil
 		})

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/peer"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // lockSnapshot holds the sessions and locks that the cluster's nodes reported at about the same time. It is not atomic:
@@ -169,7 +169,7 @@ func (p *lockSnapshot) appendWaiter(
 	if session == nil {
 		return rows
 	}
-	since := w.Since/1000 - types.EpochMicros
+	since := w.Since/1000 - datetime.EpochMicros
 	if database, form, number, ok := keys.DecodeAdvisory(k.Key); ok {
 		l := catalog.AdvisoryLock{
 			Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare,

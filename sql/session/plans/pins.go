@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/hint"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // These limit the number of a database's pins and the total length of their hints, because every node caches them.
@@ -56,7 +57,7 @@ func ownedDatabase(ctx context.Context, s feature.Session, a *feature.Arguments)
 func pinPlan(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
 	pin := catalog.Pin{
 		QueryID: a.Get("queryid").I, Hints: strings.Clone(strings.TrimSpace(a.Text("hints"))), By: s.CurrentUser(),
-		At: s.Node().Now().UnixMicro() - types.EpochMicros,
+		At: s.Node().Now().UnixMicro() - datetime.EpochMicros,
 	}
 	written := !a.Get("hints").Null
 	if written && !a.Get("planid").Null {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // LSN is a position in the sequence of all commits. It encodes a timestamp:
@@ -60,4 +60,4 @@ func (l LSN) String() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32
 func (l LSN) transactionID() uint32 { return max(3, uint32(l>>1)^uint32(l>>33)) }
 
 // Micros returns a time in microseconds since 2000, as the protocol sends it.
-func Micros(t time.Time) int64 { return t.UnixMicro() - types.EpochMicros }
+func Micros(t time.Time) int64 { return t.UnixMicro() - datetime.EpochMicros }

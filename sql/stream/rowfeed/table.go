@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -192,7 +193,7 @@ func (t *Table) render(typ *types.T, d types.Datum) []byte {
 func (c *Change) ReplacesExpired() bool {
 	e := c.Table.expiry
 	return e != nil && c.Op == Update &&
-		e.Expired(c.Before[c.Table.Position(e.Column)], types.TimestampOf(c.Table.db.Clock().TimeOf(c.At)))
+		e.Expired(c.Before[c.Table.Position(e.Column)], datetime.TimestampOf(c.Table.db.Clock().TimeOf(c.At)))
 }
 
 // classify sets Op according to the rows, and reports whether there is any. There is none if a transaction deletes a

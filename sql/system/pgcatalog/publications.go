@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 var publicationTables = map[string]systemtable.Definition{
@@ -171,7 +172,7 @@ func senderDetails(a *catalog.Activity, address types.Datum, r *catalog.Replicat
 	for _, micros := range r.Lags {
 		lag := types.DNull
 		if micros > 0 {
-			lag = types.IntervalOf(types.IntervalValue{Micros: micros})
+			lag = types.IntervalOf(datetime.Interval{Micros: micros})
 		}
 		row = append(row, lag)
 	}

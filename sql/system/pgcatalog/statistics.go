@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // statisticsTables show planner statistics and the row counters that drive auto-analyze.
@@ -177,7 +178,7 @@ func timeOf(nanoseconds int64) types.Datum {
 	if nanoseconds == 0 {
 		return types.DNull
 	}
-	return types.Int(nanoseconds/1000 - types.EpochMicros)
+	return types.Int(nanoseconds/1000 - datetime.EpochMicros)
 }
 
 func tableStatRows(s *systemtable.Scan) error {

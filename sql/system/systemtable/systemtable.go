@@ -20,6 +20,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
@@ -274,7 +275,7 @@ func TimeOrNull(t time.Time) types.Datum {
 	if t.IsZero() {
 		return types.DNull
 	}
-	return types.Int(t.UnixMicro() - types.EpochMicros)
+	return types.Int(t.UnixMicro() - datetime.EpochMicros)
 }
 
 // IDOrNull returns an integer, or NULL for 0.
@@ -287,5 +288,5 @@ func IDOrNull[N ~int32 | ~int64](id N) types.Datum {
 
 // Lag returns a delay as an interval of whole milliseconds that is not negative.
 func Lag(d time.Duration) types.Datum {
-	return types.IntervalOf(types.IntervalValue{Micros: max(0, d).Truncate(time.Millisecond).Microseconds()})
+	return types.IntervalOf(datetime.Interval{Micros: max(0, d).Truncate(time.Millisecond).Microseconds()})
 }

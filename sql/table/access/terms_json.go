@@ -6,6 +6,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // jsonCodec serves both operator classes of jsonb. A document has one term for each scalar in it:
@@ -46,7 +47,7 @@ func combineHashes(h uint64, s string) uint64 {
 
 // term returns the term for a scalar at the path.
 func (p jsonPath) term(scalar string) string {
-	scalar = types.CanonicalJSONScalar(scalar)
+	scalar = json.CanonicalScalar(scalar)
 	if p.first == "" {
 		p.first = HashOf(scalar, jsonKeyHashBytes)
 	}
@@ -64,7 +65,7 @@ func (p jsonPath) walk(ctx *types.Context, value string, visit func(jsonPath, st
 		visit(p, value)
 		return nil
 	}
-	for key, member := range types.JSONMembers(value) {
+	for key, member := range json.Members(value) {
 		below := p
 		if key != "" {
 			below = p.below(key)
@@ -112,7 +113,7 @@ func (jsonCodec) Query(ctx *types.Context, operator string, _ *types.T, v types.
 		return jsonPathQuery(required), err
 	}
 	return KeysQuery(operator, v, func(key string) Span {
-		return PrefixSpan(HashOf(string(types.AppendJSONString(nil, key)), jsonKeyHashBytes))
+		return PrefixSpan(HashOf(string(json.AppendString(nil, key)), jsonKeyHashBytes))
 	}), nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -324,7 +325,7 @@ func SkipKey(b []byte, t *types.T, descending bool) ([]byte, error) {
 
 // intervalOrder normalizes an interval as PostgreSQL does for comparisons, with 30-day months and 24-hour days. It
 // returns whole days and the remaining microseconds.
-func intervalOrder(v types.IntervalValue) (days, micros int64) {
+func intervalOrder(v datetime.Interval) (days, micros int64) {
 	const day = 24 * 60 * 60 * 1000000
 	days, micros = int64(v.Months)*30+int64(v.Days)+v.Micros/day, v.Micros%day
 	if micros < 0 {

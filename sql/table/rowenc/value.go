@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // The first byte of a value is formatWithReferences if a column is stored out of line, and otherwise formatVersion.
@@ -190,20 +191,20 @@ func decodePayload(b []byte, t *types.T) (types.Datum, error) {
 	return types.String(string(b)), nil
 }
 
-func decodeInterval(b []byte) (types.IntervalValue, error) {
+func decodeInterval(b []byte) (datetime.Interval, error) {
 	months, n := binary.Varint(b)
 	if n <= 0 {
-		return types.IntervalValue{}, damaged("truncated interval")
+		return datetime.Interval{}, damaged("truncated interval")
 	}
 	days, m := binary.Varint(b[n:])
 	if m <= 0 {
-		return types.IntervalValue{}, damaged("truncated interval")
+		return datetime.Interval{}, damaged("truncated interval")
 	}
 	micros, k := binary.Varint(b[n+m:])
 	if k <= 0 {
-		return types.IntervalValue{}, damaged("truncated interval")
+		return datetime.Interval{}, damaged("truncated interval")
 	}
-	return types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}, nil
+	return datetime.Interval{Months: int32(months), Days: int32(days), Micros: micros}, nil
 }
 
 // appendDecimal writes class, exponent and coefficient (big endian).

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -47,19 +48,19 @@ func everyType() (*catalog.Table, [][]types.Datum) {
 	return t, [][]types.Datum{
 		{
 			types.Int(1), types.String("one"), types.Bool(true), types.Float(1.5), number("1.50"),
-			types.IntervalOf(types.IntervalValue{Months: 1, Days: 2, Micros: 3}), types.String(`{"a": 1.0}`),
+			types.IntervalOf(datetime.Interval{Months: 1, Days: 2, Micros: 3}), types.String(`{"a": 1.0}`),
 			types.String("ab   "), array, types.Int(-5),
 		},
 		{
 			types.Int(-70000), types.String(""), types.Bool(false), types.Float(math.Copysign(0, -1)),
-			number("-1234567890123456789012345.678"), types.IntervalOf(types.IntervalValue{Days: 30}),
+			number("-1234567890123456789012345.678"), types.IntervalOf(datetime.Interval{Days: 30}),
 			types.String("[]"), types.String("abcde"), types.ArrayOf(&types.Array{Elem: types.Int4}),
 			types.Int(1 << 60),
 		},
 		{types.Int(3), null, null, null, number("0.00"), null, null, null, null, null},
 		{
 			types.Int(1 << 30), types.String("a\x00b\xff"), types.Bool(true), types.Float(1e300), number("NaN"),
-			types.IntervalOf(types.IntervalValue{}), types.String(`"x"`), types.String("     "), array, types.Int(0),
+			types.IntervalOf(datetime.Interval{}), types.String(`"x"`), types.String("     "), array, types.Int(0),
 		},
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // datumBytes is the size of a Datum, excluding the memory that it points to.
@@ -261,7 +262,7 @@ func (s *floatSum) Merge(_ *types.Context, o types.Accumulator) error {
 type intervalSum struct {
 	average bool
 	n       int64
-	sum     types.IntervalValue
+	sum     datetime.Interval
 }
 
 func (s *intervalSum) Add(_ *types.Context, a []types.Datum) error {
@@ -269,8 +270,8 @@ func (s *intervalSum) Add(_ *types.Context, a []types.Datum) error {
 	return s.add(a[0].Interval())
 }
 
-func (s *intervalSum) add(v types.IntervalValue) (err error) {
-	s.sum, err = types.AddIntervals(s.sum, v)
+func (s *intervalSum) add(v datetime.Interval) (err error) {
+	s.sum, err = datetime.AddIntervals(s.sum, v)
 	return err
 }
 
@@ -279,7 +280,7 @@ func (s *intervalSum) Result(*types.Context) (types.Datum, error) {
 	case s.n == 0:
 		return types.DNull, nil
 	case s.average:
-		v, err := types.DivideInterval(s.sum, float64(s.n))
+		v, err := datetime.DivideInterval(s.sum, float64(s.n))
 		return types.IntervalOf(v), err
 	}
 	return types.IntervalOf(s.sum), nil

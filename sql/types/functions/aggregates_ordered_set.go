@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // defineOrderedSets defines the ordered-set aggregates. For each row, their accumulators receive the direct arguments
@@ -205,12 +206,12 @@ func (p *percentile) at(ctx *types.Context, fraction float64) (types.Datum, erro
 	if share == 0 {
 		return low, nil
 	}
-	v, err := types.SubtractIntervals(high.Interval(), low.Interval())
+	v, err := datetime.SubtractIntervals(high.Interval(), low.Interval())
 	if err == nil {
-		v, err = types.MultiplyInterval(v, share)
+		v, err = datetime.MultiplyInterval(v, share)
 	}
 	if err == nil {
-		v, err = types.AddIntervals(v, low.Interval())
+		v, err = datetime.AddIntervals(v, low.Interval())
 	}
 	return types.IntervalOf(v), err
 }

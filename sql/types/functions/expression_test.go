@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 )
 
@@ -112,8 +113,8 @@ func newContext() *types.Context {
 		panic(err)
 	}
 	return &types.Context{
-		Ctx: context.Background(), Location: location, TransactionTime: types.TimestampOf(time.Now()),
-		StatementTime: types.TimestampOf(time.Now()),
+		Ctx: context.Background(), Location: location, TransactionTime: datetime.TimestampOf(time.Now()),
+		StatementTime: datetime.TimestampOf(time.Now()),
 	}
 }
 

@@ -7,29 +7,30 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 func defineJSON(d Definitions) {
 	for _, prefix := range []string{"json", "jsonb"} {
 		d.Scalar(prefix+"_typeof("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.String(types.JSONKindOf(strings.TrimSpace(a[0].S)).String()), nil
+			return types.String(json.KindOf(strings.TrimSpace(a[0].S)).String()), nil
 		})
 		d.Scalar(prefix+"_array_length("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			text := strings.TrimSpace(a[0].S)
-			switch kind := types.JSONKindOf(text); {
-			case kind == types.JSONObject:
+			switch kind := json.KindOf(text); {
+			case kind == json.Object:
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "cannot get array length of a non-array")
-			case kind != types.JSONArray:
+			case kind != json.Array:
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "cannot get array length of a scalar")
 			}
-			return types.Int(types.JSONArrayLength(text)), nil
+			return types.Int(json.ArrayLength(text)), nil
 		})
 		d.Scalar(prefix+"_extract_path("+prefix+",_text)", extractPath("#>", TypeNamed(prefix)))
 		d.Scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath("#>>", TypeNamed(prefix)))
 		defineJSONSets(d, prefix)
 	}
 	d.Scalar("json_strip_nulls(json,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := types.ParseJSON(types.JSON, a[0].S)
+		v, err := json.Parse(a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -37,7 +38,7 @@ func defineJSON(d Definitions) {
 		return types.String(string(compactJSON.append(nil, v, 0))), nil
 	})
 	d.Scalar("jsonb_strip_nulls(jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := types.ParseJSON(types.JSON, a[0].S)
+		v, err := json.Parse(a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -45,7 +46,7 @@ func defineJSON(d Definitions) {
 		return valueAsJSONB(v)
 	})
 	d.Scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := types.ParseJSON(types.JSON, a[0].S)
+		v, err := json.Parse(a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -70,23 +71,23 @@ func extractPath(operator string, t *types.T) types.EvalFunc {
 }
 
 func defineJSONSets(d Definitions, prefix string) {
-	parse := func(text string) (*types.JSONValue, error) {
+	parse := func(text string) (*json.Value, error) {
 		if prefix == "jsonb" {
-			return types.OpenJSONB(text), nil
+			return json.OpenJSONB(text), nil
 		}
-		return types.ParseJSON(types.JSON, text)
+		return json.Parse(text)
 	}
-	each := func(name string, form func(*types.JSONValue) types.Datum) types.RowsFunc {
+	each := func(name string, form func(*json.Value) types.Datum) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 			v, err := parse(a[0].S)
 			if err != nil {
 				return nil, err
 			}
-			if v.Kind != types.JSONObject {
+			if v.Kind != json.Object {
 				if prefix == "jsonb" {
 					return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a non-object", name)
 				}
-				if v.Kind == types.JSONArray {
+				if v.Kind == json.Array {
 					return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot deconstruct an array as an object")
 				}
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot deconstruct a scalar")
@@ -102,20 +103,20 @@ func defineJSONSets(d Definitions, prefix string) {
 	d.Rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", valueAsText))
 	elements := func(name string, asText bool) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (_ types.RowSource, err error) {
-			text, v := strings.TrimSpace(a[0].S), &types.JSONValue{}
+			text, v := strings.TrimSpace(a[0].S), &json.Value{}
 			if asText { // Otherwise an escape that cannot be converted to text is no error.
 				v, err = parse(a[0].S)
 			}
-			switch kind := types.JSONKindOf(text); {
+			switch kind := json.KindOf(text); {
 			case err != nil:
 				return nil, err
-			case kind == types.JSONObject && prefix == "json":
+			case kind == json.Object && prefix == "json":
 				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a non-array", name)
-			case kind == types.JSONObject:
+			case kind == json.Object:
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot extract elements from an object")
-			case kind != types.JSONArray && prefix == "json":
+			case kind != json.Array && prefix == "json":
 				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", name)
-			case kind != types.JSONArray:
+			case kind != json.Array:
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot extract elements from a scalar")
 			}
 			rows := &ValueRows{}
@@ -125,7 +126,7 @@ func defineJSONSets(d Definitions, prefix string) {
 				}
 				return rows, nil
 			}
-			for _, item := range types.JSONMembers(text) {
+			for _, item := range json.Members(text) {
 				rows.Values = append(rows.Values, types.String(item))
 			}
 			return rows, nil
@@ -138,9 +139,9 @@ func defineJSONSets(d Definitions, prefix string) {
 		switch {
 		case err != nil:
 			return nil, err
-		case v.Kind == types.JSONArray:
+		case v.Kind == json.Array:
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s_object_keys on an array", prefix)
-		case v.Kind != types.JSONObject:
+		case v.Kind != json.Object:
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s_object_keys on a scalar", prefix)
 		}
 		rows := &ValueRows{}
@@ -151,11 +152,11 @@ func defineJSONSets(d Definitions, prefix string) {
 	})
 }
 
-func stripNulls(v *types.JSONValue, inArrays bool) {
+func stripNulls(v *json.Value, inArrays bool) {
 	if inArrays {
-		v.Items = slices.DeleteFunc(v.Items, func(item types.JSONValue) bool { return item.Kind == types.JSONNull })
+		v.Items = slices.DeleteFunc(v.Items, func(item json.Value) bool { return item.Kind == json.Null })
 	}
-	v.Fields = slices.DeleteFunc(v.Fields, func(f types.JSONMember) bool { return f.Value.Kind == types.JSONNull })
+	v.Fields = slices.DeleteFunc(v.Fields, func(f json.Member) bool { return f.Value.Kind == json.Null })
 	for _, child := range v.Children {
 		stripNulls(child, inArrays)
 	}
@@ -167,15 +168,15 @@ type jsonEdit struct {
 	create bool // with set: add the value if it is missing
 	remove bool // jsonb_delete_path
 	after  bool // jsonb_insert: insert after the element instead of before it
-	value  *types.JSONValue
+	value  *json.Value
 }
 
 func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jsonEdit) (types.Datum, error) {
 	if len(path.Dims) > 1 {
 		return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 	}
-	v := types.OpenJSONB(target.S)
-	if v.Kind != types.JSONArray && v.Kind != types.JSONObject {
+	v := json.OpenJSONB(target.S)
+	if v.Kind != json.Array && v.Kind != json.Object {
 		what := "cannot set path in scalar"
 		if edit.remove {
 			what = "cannot delete path in scalar"
@@ -186,7 +187,7 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 		return target, nil
 	}
 	if !edit.remove {
-		edit.value = types.OpenJSONB(value.S)
+		edit.value = json.OpenJSONB(value.S)
 	}
 	if err := edit.apply(v, path.Elems, 0); err != nil {
 		return types.DNull, err
@@ -196,20 +197,20 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 }
 
 // apply edits v in place.
-func (e jsonEdit) apply(v *types.JSONValue, path []types.Datum, level int) error {
+func (e jsonEdit) apply(v *json.Value, path []types.Datum, level int) error {
 	if path[level].Null {
 		return pgerror.Newf(pgerror.NullValueNotAllowed, "path element at position %d is null", level+1)
 	}
 	element, last := path[level].S, level == len(path)-1
 	switch v.Kind {
-	case types.JSONObject:
+	case json.Object:
 		if last {
 			return e.applyToObject(v, element)
 		}
 		if child := v.Field(element); child != nil {
 			return e.apply(child.Open(), path, level+1)
 		}
-	case types.JSONArray:
+	case json.Array:
 		index, err := strconv.ParseInt(strings.TrimLeft(element, " "), 10, 32)
 		if err != nil {
 			return pgerror.Newf(pgerror.InvalidTextRepresentation,
@@ -228,23 +229,23 @@ func (e jsonEdit) apply(v *types.JSONValue, path []types.Datum, level int) error
 	return nil
 }
 
-func (e jsonEdit) applyToObject(v *types.JSONValue, key string) error {
+func (e jsonEdit) applyToObject(v *json.Value, key string) error {
 	switch existing := v.Field(key); {
 	case e.remove:
-		v.Fields = slices.DeleteFunc(v.Fields, func(f types.JSONMember) bool { return f.Key == key })
+		v.Fields = slices.DeleteFunc(v.Fields, func(f json.Member) bool { return f.Key == key })
 	case existing != nil && !e.set:
 		return pgerror.New(pgerror.InvalidParameterValue, "cannot replace existing key").
 			WithHint("Try using the function jsonb_set to replace key value.")
 	case existing != nil:
 		*existing = *e.value
 	case !e.set || e.create:
-		v.Fields = append(v.Fields, types.JSONMember{Key: key, Value: *e.value})
+		v.Fields = append(v.Fields, json.Member{Key: key, Value: *e.value})
 	}
 	return nil
 }
 
 // applyToArray edits the element at i, which may lie before or after the array.
-func (e jsonEdit) applyToArray(v *types.JSONValue, i int) {
+func (e jsonEdit) applyToArray(v *json.Value, i int) {
 	switch inside := i >= 0 && i < len(v.Items); {
 	case e.remove && inside:
 		v.Items = slices.Delete(v.Items, i, i+1)

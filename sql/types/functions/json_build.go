@@ -8,6 +8,8 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // appendJSON appends a value of any type as to_json does. If lines is set, it puts line breaks between the elements of
@@ -24,13 +26,13 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 	case types.Float4OID, types.Float8OID:
 		text := types.AppendText(nil, ctx, t, v)
 		if f := v.Float(); f != f || f > maximumFloat || f < -maximumFloat {
-			return types.AppendJSONString(b, string(text))
+			return json.AppendString(b, string(text))
 		}
 		return append(b, text...)
 	case types.NumericOID:
 		text := types.AppendText(nil, ctx, t, v)
 		if v.Decimal().Form != apd.Finite {
-			return types.AppendJSONString(b, string(text))
+			return json.AppendString(b, string(text))
 		}
 		return append(b, text...)
 	case types.JSONOID, types.JSONBOID:
@@ -46,16 +48,16 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 	case t.Family == types.TupleFamily:
 		return appendJSONRow(b, ctx, t, v.Tuple(), lines)
 	}
-	return types.AppendJSONString(b, t.Text(ctx, v))
+	return json.AppendString(b, t.Text(ctx, v))
 }
 
 // appendJSONTime appends a date or timestamp in ISO 8601, regardless of DateStyle.
 func appendJSONTime(b []byte, ctx *types.Context, t *types.T, v types.Datum) []byte {
 	b = append(b, '"')
-	if v.I == types.InfiniteTime {
+	if v.I == datetime.Infinity {
 		return append(b, `infinity"`...)
 	}
-	if v.I == types.NegativeInfiniteTime {
+	if v.I == datetime.NegativeInfinity {
 		return append(b, `-infinity"`...)
 	}
 	offset := 0
@@ -64,7 +66,7 @@ func appendJSONTime(b []byte, ctx *types.Context, t *types.T, v types.Datum) []b
 	}
 	var c civil
 	if t.OID == types.DateOID { // Dates go beyond the range of timestamps.
-		c.year, c.month, c.day = types.DateOf(v.I)
+		c.year, c.month, c.day = datetime.DateOf(v.I)
 	} else {
 		c = civilOf(v.I + int64(offset)*microsPerSecond)
 	}
@@ -152,7 +154,7 @@ func appendJSONRow(b []byte, ctx *types.Context, t *types.T, tuple *types.Tuple,
 			}
 		}
 		name, fieldType := fieldOf(t, tuple, i)
-		b = append(types.AppendJSONString(b, name), ':')
+		b = append(json.AppendString(b, name), ':')
 		b = appendJSON(b, ctx, fieldType, v, false)
 	}
 	return append(b, '}')
@@ -166,12 +168,12 @@ func jsonKey(b []byte, ctx *types.Context, t *types.T, v types.Datum) ([]byte, e
 			"key value must be scalar, not array, composite, or json")
 	}
 	if t.OID == types.BooleanOID {
-		return types.AppendJSONString(b, strconv.FormatBool(v.Bool())), nil
+		return json.AppendString(b, strconv.FormatBool(v.Bool())), nil
 	}
 	if t.OID == types.DateOID || t.OID == types.TimestampOID || t.OID == types.TimestampTZOID {
 		return appendJSONTime(b, ctx, t, v), nil
 	}
-	return types.AppendJSONString(b, t.Text(ctx, v)), nil
+	return json.AppendString(b, t.Text(ctx, v)), nil
 }
 
 // toJSONB turns JSON text into a jsonb datum.
@@ -311,11 +313,11 @@ func objectOf(ctx *types.Context, keys, values []types.Datum, binary bool) (type
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		b = append(types.AppendJSONString(b, key.S), " : "...)
+		b = append(json.AppendString(b, key.S), " : "...)
 		if values[i].Null {
 			b = append(b, "null"...)
 		} else {
-			b = types.AppendJSONString(b, values[i].S)
+			b = json.AppendString(b, values[i].S)
 		}
 	}
 	return finishJSON(ctx, append(b, '}'), binary)

@@ -4,24 +4,25 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // valueAsText converts a parsed value as ->> does: a string loses its quotes, and null becomes NULL.
-func valueAsText(v *types.JSONValue) types.Datum {
+func valueAsText(v *json.Value) types.Datum {
 	switch v.Kind {
-	case types.JSONNull:
+	case json.Null:
 		return types.DNull
-	case types.JSONString:
+	case json.String:
 		return types.String(v.String)
 	}
 	return types.String(v.Raw)
 }
 
 // valueAsJSON returns the source text of a parsed value.
-func valueAsJSON(v *types.JSONValue) types.Datum { return types.String(v.Raw) }
+func valueAsJSON(v *json.Value) types.Datum { return types.String(v.Raw) }
 
 // valueAsJSONB converts a value that may have been edited.
-func valueAsJSONB(v *types.JSONValue) (types.Datum, error) {
+func valueAsJSONB(v *json.Value) (types.Datum, error) {
 	b, err := v.AppendJSONB(nil)
 	return types.String(string(b)), err
 }
@@ -35,14 +36,14 @@ var (
 	prettyJSON  = jsonLayout{newline: "\n", indent: "    ", colon: ": "}
 )
 
-func (l *jsonLayout) append(b []byte, v *types.JSONValue, level int) []byte {
+func (l *jsonLayout) append(b []byte, v *json.Value, level int) []byte {
 	brackets := "[]"
 	switch v.Kind {
-	case types.JSONArray:
-	case types.JSONObject:
+	case json.Array:
+	case json.Object:
 		brackets = "{}"
-	case types.JSONString:
-		return types.AppendJSONString(b, v.String)
+	case json.String:
+		return json.AppendString(b, v.String)
 	default:
 		return append(b, v.Raw...)
 	}
@@ -50,8 +51,8 @@ func (l *jsonLayout) append(b []byte, v *types.JSONValue, level int) []byte {
 	separator := ""
 	for key, child := range v.Children {
 		b = l.appendBreak(append(b, separator...), level+1)
-		if v.Kind == types.JSONObject {
-			b = append(types.AppendJSONString(b, key), l.colon...)
+		if v.Kind == json.Object {
+			b = append(json.AppendString(b, key), l.colon...)
 		}
 		b, separator = l.append(b, child, level+1), ","
 	}
@@ -64,9 +65,9 @@ func (l *jsonLayout) appendBreak(b []byte, level int) []byte {
 
 // indentation returns the bytes that append writes to indent v and everything within it, so that the caller can reserve
 // memory first.
-func (l *jsonLayout) indentation(v *types.JSONValue, level int64) int64 {
+func (l *jsonLayout) indentation(v *json.Value, level int64) int64 {
 	spaces := int64(len(l.indent)) * level
-	if v.Kind == types.JSONArray || v.Kind == types.JSONObject {
+	if v.Kind == json.Array || v.Kind == json.Object {
 		spaces *= 2
 	}
 	for _, child := range v.Children {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // defineJSONRecords defines the functions that convert JSON objects to rows. The row type comes from an argument or
@@ -84,21 +85,21 @@ func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum,
 	if err := checkRecordType(function, t); err != nil {
 		return types.DNull, err
 	}
-	v, err := types.ParseJSON(types.JSON, text)
+	v, err := json.Parse(text)
 	switch {
 	case err != nil:
 		return types.DNull, err
-	case v.Kind == types.JSONArray:
+	case v.Kind == json.Array:
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on an array", function)
-	case v.Kind == types.JSONNull:
+	case v.Kind == json.Null:
 		return base, nil
-	case v.Kind != types.JSONObject:
+	case v.Kind != json.Object:
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
 	return rowOfObject(ctx, t, base, v)
 }
 
-func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) (types.Datum, error) {
+func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *json.Value) (types.Datum, error) {
 	fields, err := fieldsOf(ctx, t, base, v)
 	if err != nil {
 		return types.DNull, err
@@ -113,13 +114,13 @@ func recordsOf(
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}
-	v, err := types.ParseJSON(types.JSON, text)
+	v, err := json.Parse(text)
 	switch {
 	case err != nil:
 		return nil, err
-	case v.Kind == types.JSONObject:
+	case v.Kind == json.Object:
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on an object", function)
-	case v.Kind != types.JSONArray:
+	case v.Kind != json.Array:
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
 	next := 0
@@ -129,7 +130,7 @@ func recordsOf(
 		}
 		item := &v.Items[next]
 		next++
-		if item.Kind != types.JSONObject {
+		if item.Kind != json.Object {
 			return nil, false, pgerror.Newf(pgerror.InvalidParameterValue,
 				"argument of %s must be an array of objects", function)
 		}
@@ -139,7 +140,7 @@ func recordsOf(
 }
 
 // fieldsOf converts the members of an object to the fields of a row. Missing members are taken from the base row.
-func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) ([]types.Datum, error) {
+func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *json.Value) ([]types.Datum, error) {
 	out, err := FieldsOrNulls(t, base)
 	if err != nil {
 		return nil, err
@@ -162,42 +163,42 @@ func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONVal
 
 // fromJSON converts a JSON value to type t. key is its member name, for error messages. A row takes any missing fields
 // from base.
-func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue, key string) (types.Datum, error) {
+func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *json.Value, key string) (types.Datum, error) {
 	switch {
-	case v.Kind == types.JSONNull:
+	case v.Kind == json.Null:
 		return types.DNull, nil
 	case t.OID == types.JSONOID:
 		return types.String(v.Raw), nil
 	case t.OID == types.JSONBOID:
 		return toJSONB(ctx, []byte(v.Raw))
-	case v.Kind == types.JSONString:
+	case v.Kind == json.String:
 		return types.Parse(ctx, t, v.String)
 	case t.Family == types.ArrayFamily && t.Elem != nil && t.OID != types.Int2VectorOID && t.OID != types.OIDVectorOID:
-		if v.Kind != types.JSONArray {
+		if v.Kind != json.Array {
 			return types.DNull, pgerror.New(pgerror.InvalidTextRepresentation, "expected JSON array").
 				WithHint("See the value of key \"%s\".", key)
 		}
 		return arrayFromJSON(ctx, t, v, key)
-	case t.Family == types.TupleFamily && v.Kind == types.JSONObject:
+	case t.Family == types.TupleFamily && v.Kind == json.Object:
 		return rowOfObject(ctx, t, base, v)
 	}
 	return types.Parse(ctx, t, v.Raw)
 }
 
-func arrayFromJSON(ctx *types.Context, t *types.T, v *types.JSONValue, key string) (types.Datum, error) {
+func arrayFromJSON(ctx *types.Context, t *types.T, v *json.Value, key string) (types.Datum, error) {
 	out := &types.Array{Elem: t.Elem}
 	if len(v.Items) == 0 {
 		return types.ArrayOf(out), nil
 	}
-	for level := v; level.Kind == types.JSONArray && len(level.Items) > 0; level = &level.Items[0] {
+	for level := v; level.Kind == json.Array && len(level.Items) > 0; level = &level.Items[0] {
 		out.Dims, out.Bounds = append(out.Dims, int32(len(level.Items))), append(out.Bounds, 1)
 	}
 	if len(out.Dims) > types.MaxDimensions {
 		return types.DNull, types.TooManyDimensions(len(out.Dims))
 	}
 	bytes := int64(0)
-	var collect func(v *types.JSONValue, dimension int) error
-	collect = func(v *types.JSONValue, dimension int) error {
+	var collect func(v *json.Value, dimension int) error
+	collect = func(v *json.Value, dimension int) error {
 		if dimension == len(out.Dims) {
 			item, err := fromJSON(ctx, t.Elem, types.DNull, v, key)
 			if err != nil {
@@ -206,7 +207,7 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *types.JSONValue, key strin
 			out.Elems, bytes = append(out.Elems, item), bytes+datumBytes+item.Size()
 			return ctx.Reserve(bytes)
 		}
-		if v.Kind != types.JSONArray || len(v.Items) != int(out.Dims[dimension]) {
+		if v.Kind != json.Array || len(v.Items) != int(out.Dims[dimension]) {
 			return pgerror.New(pgerror.InvalidTextRepresentation, "malformed JSON array").
 				WithDetail("Multidimensional arrays must have sub-arrays with matching dimensions.")
 		}

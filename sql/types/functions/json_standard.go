@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // firstSQLJSONOID is the first OID of the functions in sqlJSON, which do not exist in PostgreSQL.
@@ -78,10 +79,10 @@ func returnJSON(ctx *types.Context, t *types.T, text string) (types.Datum, error
 	return types.Parse(ctx, t, text)
 }
 
-func hasDuplicateKey(v *types.JSONValue) bool {
+func hasDuplicateKey(v *json.Value) bool {
 	seen := make(map[string]bool, len(v.Fields))
 	for key, child := range v.Children {
-		if v.Kind == types.JSONObject && seen[key] || hasDuplicateKey(child) {
+		if v.Kind == json.Object && seen[key] || hasDuplicateKey(child) {
 			return true
 		}
 		seen[key] = true
@@ -98,7 +99,7 @@ func checkJSON(ctx *types.Context, text string, options types.JSONOptions) error
 	if err := ctx.Reserve(treeBytesPerByte * int64(len(text))); err != nil {
 		return err
 	}
-	v, err := types.ParseJSON(types.JSON, text)
+	v, err := json.Parse(text)
 	if err == nil && hasDuplicateKey(v) {
 		err = pgerror.New(pgerror.DuplicateJSONKey, "duplicate JSON object key value")
 	}
@@ -291,7 +292,7 @@ func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types
 	variables := types.PathVariables{JSON: "{}"}
 	for i := len(pairs) - 2; i >= 0; i -= 2 {
 		name, t, value := pairs[i].S, ts[i+1], pairs[i+1]
-		if !strings.Contains(path, string(types.AppendJSONString([]byte{'$'}, name))) {
+		if !strings.Contains(path, string(json.AppendString([]byte{'$'}, name))) {
 			continue
 		}
 		if t.Family == types.FloatFamily && !value.Null { // Its text could have more digits, or depend on a setting.
@@ -336,11 +337,11 @@ func (c *pathCall) convert(ctx *types.Context, text string) (types.Datum, error)
 	if c.result.OID == types.JSONOID || c.result.OID == types.JSONBOID {
 		return types.String(text), nil
 	}
-	v, err := types.ParseJSON(types.JSON, text)
+	v, err := json.Parse(text)
 	if err != nil {
 		return types.DNull, err
 	}
-	if v.Kind == types.JSONString || v.Kind == types.JSONNull {
+	if v.Kind == json.String || v.Kind == json.Null {
 		return types.Parse(ctx, c.result, text)
 	}
 	return fromJSON(ctx, c.result, types.DNull, v, "")
@@ -363,7 +364,7 @@ func pathQuery(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 			"JSON path expression in JSON_QUERY must return single item when no wrapper is requested").
 			WithHint("Use the WITH WRAPPER clause to wrap SQL/JSON items into an array.")
 	}
-	if c.options.Has(types.JSONOmitQuotes) && found[0].Kind == types.JSONString {
+	if c.options.Has(types.JSONOmitQuotes) && found[0].Kind == json.String {
 		v, err := types.Parse(ctx, c.result, found[0].String)
 		return v, true, err
 	}
@@ -395,9 +396,9 @@ func pathValue(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 	switch {
 	case len(found) > 1:
 		return types.DNull, false, pgerror.New(pgerror.MoreThanOneJSONItem, message)
-	case item.Kind == types.JSONArray || item.Kind == types.JSONObject:
+	case item.Kind == json.Array || item.Kind == json.Object:
 		return types.DNull, false, pgerror.New(pgerror.JSONScalarRequired, message)
-	case item.Kind == types.JSONNull:
+	case item.Kind == json.Null:
 		return types.DNull, true, nil
 	}
 	b, err := item.AppendJSONB(nil)
@@ -407,11 +408,11 @@ func pathValue(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 	text := string(b)
 	switch {
 	case c.result.OID == types.JSONOID || c.result.OID == types.JSONBOID:
-	case item.Datetime() != nil:
-		text = item.Datetime().Type.Text(ctx, item.Datetime().Value)
-	case item.Kind == types.JSONString:
+	case types.PathDatetimeOf(item) != nil:
+		text = types.PathDatetimeOf(item).Type.Text(ctx, types.PathDatetimeOf(item).Value)
+	case item.Kind == json.String:
 		text = item.String
-	case item.Kind == types.JSONBoolean:
+	case item.Kind == json.Boolean:
 		text = types.Boolean.Text(ctx, types.Bool(item.Bool))
 	}
 	v, err := types.Parse(ctx, c.result, text)

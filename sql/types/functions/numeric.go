@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 // PostgreSQL's limits for numeric (numeric.h, numeric.c). As in PostgreSQL, the scale of a result is derived from the
@@ -37,7 +38,7 @@ var (
 func scaleOf(d *apd.Decimal) int32 { return max(0, -d.Exponent) }
 
 func powerOfTen(n int32) *apd.BigInt {
-	return types.PowerOfTen(int64(n))
+	return decimal.PowerOfTen(int64(n))
 }
 
 // rescale returns d with a scale, rounded half away from zero.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // sessionFunc implements a function that needs the session.
@@ -386,16 +387,16 @@ func defineServer(d Definitions) {
 	defineIndexProperties(d)
 	d.Rows("pg_timezone_names()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
 		rows := &SliceRows{}
-		for _, name := range types.TimeZoneNames() {
-			location, err := types.LoadLocation(name)
+		for _, name := range datetime.TimeZoneNames() {
+			location, err := datetime.LoadLocation(name)
 			if err != nil {
 				continue
 			}
-			moment := types.TimeOf(ctx.StatementTime).In(location)
+			moment := datetime.TimeOf(ctx.StatementTime).In(location)
 			abbreviation, offset := moment.Zone()
 			rows.Rows = append(rows.Rows, []types.Datum{
 				types.String(name), types.String(abbreviation),
-				types.IntervalOf(types.IntervalValue{Micros: int64(offset) * microsPerSecond}),
+				types.IntervalOf(datetime.Interval{Micros: int64(offset) * microsPerSecond}),
 				types.Bool(moment.IsDST()),
 			})
 		}
@@ -403,9 +404,9 @@ func defineServer(d Definitions) {
 	})
 	d.Rows("pg_timezone_abbrevs()", func(*types.Context, []types.Datum) (types.RowSource, error) {
 		rows := &SliceRows{}
-		for _, z := range types.TimeZoneAbbreviations() {
+		for _, z := range datetime.TimeZoneAbbreviations() {
 			rows.Rows = append(rows.Rows, []types.Datum{types.String(z.Name),
-				types.IntervalOf(types.IntervalValue{Micros: int64(z.Offset) * microsPerSecond}), types.Bool(z.Summer)})
+				types.IntervalOf(datetime.Interval{Micros: int64(z.Offset) * microsPerSecond}), types.Bool(z.Summer)})
 		}
 		return rows, nil
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 func errStepZero() error {
@@ -128,7 +129,7 @@ func timeSeries(a []types.Datum, location *time.Location) (types.RowSource, erro
 	if step.Infinity() != 0 {
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "step size cannot be infinite")
 	}
-	sign := types.Compare(types.Interval, a[2], types.IntervalOf(types.IntervalValue{}))
+	sign := types.Compare(types.Interval, a[2], types.IntervalOf(datetime.Interval{}))
 	if sign == 0 {
 		return nil, errStepZero()
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/json"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 )
@@ -53,7 +54,7 @@ func defineTextSearch(d Definitions) {
 	for _, t := range []string{"json", "jsonb"} {
 		d.configured("to_tsvector", t,
 			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-				return jsonVector(ctx, c, a[0].S, 1<<types.JSONString)
+				return jsonVector(ctx, c, a[0].S, 1<<json.String)
 			})
 		d.configured(t+"_to_tsvector", t+",jsonb",
 			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
@@ -81,39 +82,39 @@ func defineTextSearch(d Definitions) {
 
 // searchedKeys is the bit that selects object keys in the mask of what json_to_tsvector indexes. Each lower bit,
 // 1<<kind, selects the values of one jsonKind.
-const searchedKeys = 1 << (types.JSONObject + 1)
+const searchedKeys = 1 << (json.Object + 1)
 
 // searchedKinds reads the flags of json_to_tsvector: a string or an array of strings.
 func searchedKinds(flags string) (int, error) {
-	v, err := types.ParseJSON(types.JSON, flags)
+	v, err := json.Parse(flags)
 	if err != nil {
 		return 0, err
 	}
 	items := v.Items
 	switch v.Kind {
-	case types.JSONObject:
+	case json.Object:
 		return 0, pgerror.New(pgerror.InvalidParameterValue, "wrong flag type, only arrays and scalars are allowed")
-	case types.JSONArray:
+	case json.Array:
 	default:
-		items = []types.JSONValue{*v}
+		items = []json.Value{*v}
 	}
 	kinds := 0
 	for _, item := range items {
 		const hint = `Possible values are: "string", "numeric", "boolean", "key", and "all".`
-		if item.Kind != types.JSONString {
+		if item.Kind != json.String {
 			return 0, pgerror.New(pgerror.InvalidParameterValue, "flag array element is not a string").WithHint(hint)
 		}
 		switch strings.ToLower(item.String) {
 		case "all":
-			kinds |= 1<<types.JSONString | 1<<types.JSONNumber | 1<<types.JSONBoolean | searchedKeys
+			kinds |= 1<<json.String | 1<<json.Number | 1<<json.Boolean | searchedKeys
 		case "key":
 			kinds |= searchedKeys
 		case "string":
-			kinds |= 1 << types.JSONString
+			kinds |= 1 << json.String
 		case "numeric":
-			kinds |= 1 << types.JSONNumber
+			kinds |= 1 << json.Number
 		case "boolean":
-			kinds |= 1 << types.JSONBoolean
+			kinds |= 1 << json.Boolean
 		default:
 			return 0, pgerror.Newf(pgerror.InvalidParameterValue, "wrong flag in flag array: \"%s\"", item.String).
 				WithHint(hint)
@@ -124,7 +125,7 @@ func searchedKinds(flags string) (int, error) {
 
 // jsonVector builds a tsvector from the parts of a JSON value that the kinds mask selects.
 func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, kinds int) (types.Datum, error) {
-	v, err := types.ParseJSON(types.JSON, text)
+	v, err := json.Parse(text)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -134,10 +135,10 @@ func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, ki
 			err = document.Part(ctx, c, text)
 		}
 	}
-	var walk func(v *types.JSONValue)
-	walk = func(v *types.JSONValue) {
+	var walk func(v *json.Value)
+	walk = func(v *json.Value) {
 		for key, item := range v.Children {
-			if v.Kind == types.JSONObject && kinds&searchedKeys != 0 {
+			if v.Kind == json.Object && kinds&searchedKeys != 0 {
 				add(key)
 			}
 			walk(item)
@@ -382,7 +383,7 @@ func defineHeadlines(d Definitions) {
 		for _, t := range []string{"json", "jsonb"} {
 			d.configured("ts_headline", t+",tsquery"+options, func(ctx *types.Context, c *textsearch.Configuration,
 				a []types.Datum) (types.Datum, error) {
-				v, err := types.ParseJSON(types.JSON, a[0].S)
+				v, err := json.Parse(a[0].S)
 				if err != nil {
 					return types.DNull, err
 				}
@@ -408,8 +409,8 @@ func defineHeadlines(d Definitions) {
 }
 
 // replaceStrings replaces each string within v by the result of f.
-func replaceStrings(v *types.JSONValue, f func(string) (string, error)) (err error) {
-	if v.Kind == types.JSONString {
+func replaceStrings(v *json.Value, f func(string) (string, error)) (err error) {
+	if v.Kind == json.String {
 		v.String, err = f(v.String)
 	}
 	for _, child := range v.Children {

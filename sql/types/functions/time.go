@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 func defineTime(d Definitions) {
@@ -28,7 +29,7 @@ func defineTime(d Definitions) {
 		return types.Int(ctx.ClockTime()), nil
 	})
 	d.Scalar("timeofday()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		t := types.TimeOf(ctx.ClockTime()).In(locationOf(ctx))
+		t := datetime.TimeOf(ctx.ClockTime()).In(locationOf(ctx))
 		return types.String(t.Format("Mon Jan 02 15:04:05.000000 2006 MST")), nil
 	})
 	for signature, operator := range map[string]string{
@@ -80,7 +81,7 @@ func secondsToTimestamp(_ *types.Context, a []types.Datum) (types.Datum, error) 
 func defineAges(d Definitions) {
 	age := func(a, b int64) (types.Datum, error) {
 		if isInfiniteTimestamp(a) || isInfiniteTimestamp(b) {
-			v, err := types.SubtractTimestamps(a, b)
+			v, err := datetime.SubtractTimestamps(a, b)
 			return types.IntervalOf(v), err
 		}
 		return types.IntervalOf(calendarAge(a, b)), nil
@@ -106,7 +107,7 @@ func defineAges(d Definitions) {
 
 // calendarAge returns a - b in years, months, days and time, as PostgreSQL's age() does. If the difference in days is
 // negative, it borrows a month, whose length is that of the month of the earlier timestamp.
-func calendarAge(a, b int64) types.IntervalValue {
+func calendarAge(a, b int64) datetime.Interval {
 	x, y := civilOf(a), civilOf(b)
 	sign := 1
 	borrow := y
@@ -129,7 +130,7 @@ func calendarAge(a, b int64) types.IntervalValue {
 	carry(&day, &month, daysInMonth(borrow.year, borrow.month))
 	carry(&month, &year, 12)
 	t := civil{hour: hour, minute: minute, second: second, micros: micros}
-	return types.IntervalValue{
+	return datetime.Interval{
 		Months: int32(sign * (year*monthsPerYear + month)), Days: int32(sign * day),
 		Micros: int64(sign) * t.timeOfDay(),
 	}
@@ -143,7 +144,7 @@ func defineTruncation(d Definitions) {
 		return truncateTimestamp(a[0].S, a[1].I, types.TimestampTZ, locationOf(ctx))
 	})
 	d.Scalar("date_trunc(text,timestamptz,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		location, err := types.LookupZone(types.ZoneOfAbbreviation(a[2].S))
+		location, err := datetime.LookupZone(datetime.ZoneOfAbbreviation(a[2].S))
 		if err != nil {
 			return types.DNull, err
 		}
@@ -236,7 +237,7 @@ func (c *civil) truncateDate(unit string) bool {
 	case "week":
 		days := c.days()
 		days -= int64((weekday(days) + 6) % 7)
-		c.year, c.month, c.day = types.DateOf(days)
+		c.year, c.month, c.day = datetime.DateOf(days)
 	case "month":
 		c.day = 1
 	case "quarter":
@@ -267,7 +268,7 @@ func truncateInterval(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	if v.Infinity() != 0 {
 		return a[1], nil
 	}
-	truncateMonths := func(n int32) { v = types.IntervalValue{Months: v.Months / n * n} }
+	truncateMonths := func(n int32) { v = datetime.Interval{Months: v.Months / n * n} }
 	switch unit {
 	case "millennium":
 		truncateMonths(12000)
@@ -316,7 +317,7 @@ func defineTimeConstructors(d Definitions) {
 			day > int64(daysInMonth(int(y), int(month))) {
 			return 0, bad()
 		}
-		days := types.DaysOf(int(y), int(month), int(day))
+		days := datetime.DaysOf(int(y), int(month), int(day))
 		if days < minimumDate || days >= endDate {
 			return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "date out of range: %d-%02d-%02d", year, month, day)
 		}
@@ -371,7 +372,7 @@ func defineTimeConstructors(d Definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			location, err := types.LocationOfOffset(a[6].S)
+			location, err := datetime.LocationOfOffset(a[6].S)
 			if err != nil {
 				return types.DNull, err
 			}
@@ -387,7 +388,7 @@ func defineTimeConstructors(d Definitions) {
 			}
 			micros, err := sumOfMicros(a[4].I*60+a[5].I, microsPerMinute,
 				int64(math.RoundToEven(seconds*microsPerSecond)))
-			return types.IntervalOf(types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}), err
+			return types.IntervalOf(datetime.Interval{Months: int32(months), Days: int32(days), Micros: micros}), err
 		})
 }
 
@@ -427,7 +428,7 @@ func defineJustification(d Definitions) {
 			}
 			if toMonths {
 				months, days = months+days/daysPerMonth, days%daysPerMonth
-				if _, err := types.NewInterval(months, 0, 0); err != nil {
+				if _, err := datetime.NewInterval(months, 0, 0); err != nil {
 					return types.DNull, err
 				}
 				rest := days
@@ -441,7 +442,7 @@ func defineJustification(d Definitions) {
 					days, micros = carry(days, micros, microsPerDay)
 				}
 			}
-			v, err := types.NewInterval(months, days, micros)
+			v, err := datetime.NewInterval(months, days, micros)
 			return types.IntervalOf(v), err
 		}
 	}
@@ -450,7 +451,7 @@ func defineJustification(d Definitions) {
 	d.Scalar("justify_interval(interval)", justify(true, true))
 	for _, t := range []*types.T{types.Date, types.Timestamp, types.TimestampTZ} {
 		d.Scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.Bool(a[0].I != types.InfiniteTime && a[0].I != types.NegativeInfiniteTime), nil
+			return types.Bool(a[0].I != datetime.Infinity && a[0].I != datetime.NegativeInfinity), nil
 		})
 	}
 }
@@ -545,7 +546,7 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 const maxZoneOffset = 7 * microsPerDay
 
 func defineTimeZones(d Definitions) {
-	byName := func(_ *types.Context, a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
+	byName := func(_ *types.Context, a []types.Datum) (*time.Location, error) { return datetime.LookupZone(a[0].S) }
 	byOffset := func(_ *types.Context, a []types.Datum) (*time.Location, error) {
 		v := a[0].Interval()
 		if v.Infinity() != 0 {
@@ -594,7 +595,7 @@ func defineTimeZones(d Definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			micros, old := types.TimeTZParts(value.I)
+			micros, old := datetime.UnpackTimeTZ(value.I)
 			offset := offsetAt(location, ctx.TransactionTime)
 			if max(offset, -offset) >= secondsPerDay { // A timetz cannot represent an offset of a day or more.
 				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement,
@@ -609,7 +610,7 @@ func defineTimeZones(d Definitions) {
 // zoneArgument returns the time zone that the optional argument i names, or else that of the session.
 func zoneArgument(ctx *types.Context, a []types.Datum, i int) (*time.Location, error) {
 	if i < len(a) {
-		return types.LookupZone(a[i].S)
+		return datetime.LookupZone(a[i].S)
 	}
 	return locationOf(ctx), nil
 }
@@ -620,7 +621,7 @@ func defineZonedArithmetic(d Definitions) {
 			by := a[1].Interval()
 			location, err := zoneArgument(ctx, a, 2)
 			if err == nil && subtracts {
-				by, err = types.NegateInterval(by)
+				by, err = datetime.NegateInterval(by)
 			}
 			if err != nil {
 				return types.DNull, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 const (
@@ -71,7 +72,7 @@ func civilOf(micros int64) civil {
 }
 
 func civilOfDate(days int64) (c civil) {
-	c.year, c.month, c.day = types.DateOf(days)
+	c.year, c.month, c.day = datetime.DateOf(days)
 	return c
 }
 
@@ -82,7 +83,7 @@ func (c *civil) setTime(rest int64) {
 	c.micros = int(rest % microsPerSecond)
 }
 
-func (c civil) days() int64 { return types.DaysOf(c.year, c.month, c.day) }
+func (c civil) days() int64 { return datetime.DaysOf(c.year, c.month, c.day) }
 
 func (c civil) timeOfDay() int64 {
 	return int64(c.hour)*microsPerHour + int64(c.minute)*microsPerMinute + int64(c.second)*microsPerSecond +
@@ -112,11 +113,11 @@ func weekday(days int64) int {
 	return int(r)
 }
 
-func (c civil) dayOfYear() int { return int(c.days()-types.DaysOf(c.year, 1, 1)) + 1 }
+func (c civil) dayOfYear() int { return int(c.days()-datetime.DaysOf(c.year, 1, 1)) + 1 }
 
 // firstISOWeek returns the Monday of the first week of an ISO year.
 func firstISOWeek(year int) int64 {
-	fourth := types.DaysOf(year, 1, 4)
+	fourth := datetime.DaysOf(year, 1, 4)
 	return fourth - int64((weekday(fourth)+6)%7)
 }
 
@@ -143,7 +144,7 @@ func zoneOffset(ctx *types.Context, timestamp int64) int {
 }
 
 func offsetAt(location *time.Location, timestamp int64) int {
-	_, offset := types.ZoneAt(location, timestamp)
+	_, offset := datetime.ZoneAt(location, timestamp)
 	return offset
 }
 
@@ -161,14 +162,14 @@ func fromLocal(location *time.Location, local int64) int64 {
 	if isInfiniteTimestamp(local) {
 		return local
 	}
-	return types.ToUTC(location, local)
+	return datetime.ToUTC(location, local)
 }
 
 // addInterval adds an interval to a timestamp or, if location is not nil, to a timestamptz. Months and days are then
 // added in local time.
-func addInterval(timestamp int64, v types.IntervalValue, location *time.Location) (int64, error) {
+func addInterval(timestamp int64, v datetime.Interval, location *time.Location) (int64, error) {
 	if location == nil {
-		return types.AddInterval(timestamp, v)
+		return datetime.AddInterval(timestamp, v)
 	}
-	return types.AddIntervalTZ(&types.Context{Location: location}, timestamp, v)
+	return datetime.AddIntervalTZ(location, timestamp, v)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // timeUnits maps every spelling of a unit of date_part, extract and date_trunc to its canonical name.
@@ -93,7 +94,7 @@ func defineExtract(d Definitions) {
 		}
 		d.Scalar("date_part(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if t == types.Date {
-				if _, err := types.DateToTimestamp(a[1].I); err != nil {
+				if _, err := datetime.DateToTimestamp(a[1].I); err != nil {
 					return types.DNull, err
 				}
 			}
@@ -174,7 +175,7 @@ func partOfTime(unit string, micros int64) *apd.Decimal {
 }
 
 func partOfTimeTZ(unit string, packed int64) *apd.Decimal {
-	micros, offset := types.TimeTZParts(packed)
+	micros, offset := datetime.UnpackTimeTZ(packed)
 	if unit == "epoch" {
 		return secondsPart(micros - int64(offset)*microsPerSecond)
 	}
@@ -279,7 +280,7 @@ func partOfDate(unit string, days int64, subject *types.T) *apd.Decimal {
 		return integerPart(days + epochJulian)
 	}
 	var c civil
-	c.year, c.month, c.day = types.DateOf(days)
+	c.year, c.month, c.day = datetime.DateOf(days)
 	return partOfCalendar(unit, c)
 }
 
@@ -310,7 +311,7 @@ func partOfTimestamp(unit string, timestamp int64, ctx *types.Context, withZone 
 	return partOfCalendar(unit, civilOf(local))
 }
 
-func partOfInterval(unit string, v types.IntervalValue) *apd.Decimal {
+func partOfInterval(unit string, v datetime.Interval) *apd.Decimal {
 	if v.Infinity() != 0 {
 		switch unit {
 		case "hour", "day", "year", "decade", "century", "millennium", "epoch":

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // A format is a sequence of template patterns and literal text, as in PostgreSQL's formatting.c.
@@ -182,7 +183,7 @@ func defineTimeFormats(d Definitions) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
-		zone, offset := types.ZoneAt(locationOf(ctx), a[0].I)
+		zone, offset := datetime.ZoneAt(locationOf(ctx), a[0].I)
 		m := brokenDownTime{
 			civil: civilOf(a[0].I + int64(offset)*microsPerSecond), zone: zone, offset: offset, hasZone: true,
 		}

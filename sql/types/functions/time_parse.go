@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // datetimeFields holds the fields that to_timestamp and to_date have parsed. As in PostgreSQL, a field
@@ -355,7 +356,7 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 	f := &r.fields
 	if p == "TZ" && strings.IndexFunc(r.rest, unicode.IsLetter) == 0 {
 		var length int
-		f.zone, length = types.LeadingZoneAbbreviation(r.rest)
+		f.zone, length = datetime.LeadingZoneAbbreviation(r.rest)
 		if f.zone == nil {
 			return errFormat("invalid value \"%s\" for \"%s\"", r.rest, n.pattern).
 				WithDetail("Time zone abbreviation is not recognized.")
@@ -591,5 +592,5 @@ func (r *timeReader) date() (int64, error) {
 	if month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month) {
 		return 0, r.outOfRange()
 	}
-	return types.DaysOf(year, month, day), nil
+	return datetime.DaysOf(year, month, day), nil
 }

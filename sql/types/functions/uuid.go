@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // defineUUIDs defines the UUID functions of PostgreSQL 18.
@@ -56,7 +57,7 @@ func shiftedUUID(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	if err != nil {
 		return types.DNull, err
 	}
-	shifted, err := types.AddIntervalTZ(ctx, uuidTimestamp(id).I, a[0].Interval())
+	shifted, err := datetime.AddIntervalTZ(ctx.Zone(), uuidTimestamp(id).I, a[0].Interval())
 	if err != nil {
 		return types.DNull, err
 	}

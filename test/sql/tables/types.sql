@@ -69,14 +69,14 @@ order by 1;
 -- Table: sql/types/pgdata/keywords.tsv
 select * from pg_get_keywords();
 
--- Table: sql/types/pgdata/zones.tsv
+-- Table: sql/types/datetime/zones.tsv
 select abbrev, extract(epoch from utc_offset)::int, is_dst from pg_timezone_abbrevs order by 1;
 
--- Table: sql/types/pgdata/changing_zones.tsv
+-- Table: sql/types/datetime/changing_zones.tsv
 -- These abbreviations stand for a zone and not for a fixed offset.
 select m[1], m[2] from regexp_matches(shared_file('timezonesets/Default'), '^([A-Z]+)\s+(\w+/\S+)', 'gn') m order by 1;
 
--- Table: sql/types/pgdata/zone_rules.tsv
+-- Table: sql/types/datetime/zone_rules.tsv
 -- The fields are the names of a zone and its TZif file (RFC 8536) in Base64. A change needs a new version.Results.
 create view zone_files as
 select name, pg_read_binary_file(substring(setting from 'system-tzdata=([^'']+)') || '/' || name) as content

@@ -1,15 +1,16 @@
-package types
+package datetime
 
 import (
 	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // datetimeDecoder assembles a date and time from fields, like PostgreSQL's DecodeDateTime.
 type datetimeDecoder struct {
-	ctx                    *Context
+	env                    Settings
 	have                   uint32
 	year, month, day       int
 	dayOfYear              int
@@ -37,7 +38,7 @@ func (d *datetimeDecoder) claim(parts uint32) error {
 }
 
 // decodeDatetime decodes all fields of the input. The result's have mask says which parts were present.
-func decodeDatetime(ctx *Context, text string, onlyTime bool) (*datetimeDecoder, error) {
+func decodeDatetime(env Settings, text string, onlyTime bool) (*datetimeDecoder, error) {
 	fields, err := splitDatetime(text)
 	if err != nil {
 		return nil, err
@@ -45,7 +46,7 @@ func decodeDatetime(ctx *Context, text string, onlyTime bool) (*datetimeDecoder,
 	if len(fields) == 0 {
 		return nil, errBadFormat
 	}
-	d := &datetimeDecoder{ctx: ctx, afternoon: -1, special: -1, onlyTime: onlyTime}
+	d := &datetimeDecoder{env: env, afternoon: -1, special: -1, onlyTime: onlyTime}
 	for i, f := range fields {
 		if err := d.field(f, i, fields); err != nil {
 			return nil, err
@@ -104,14 +105,14 @@ func (d *datetimeDecoder) zoneField(text string) error {
 func (d *datetimeDecoder) dateField(text string, first bool) error {
 	if d.julian { // a Julian day followed by a zone offset, as in j2451187-08
 		d.julian = false
-		n := spanOf(text, isDigit)
+		n := ascii.SpanOf(text, ascii.IsDigit)
 		if err := d.setJulian(text[:n], ""); err != nil {
 			return err
 		}
 		return d.zoneField(text[n:])
 	}
-	if d.have&(haveMonth|haveDay) == haveMonth|haveDay || d.timeMark || d.onlyTime && !(first && isDigit(text[0])) {
-		if isDigit(text[0]) || d.timeMark {
+	if d.have&(haveMonth|haveDay) == haveMonth|haveDay || d.timeMark || d.onlyTime && !(first && ascii.IsDigit(text[0])) {
+		if ascii.IsDigit(text[0]) || d.timeMark {
 			d.timeMark = false
 			sign := strings.IndexByte(text, '-')
 			if sign < 0 {
@@ -144,14 +145,14 @@ func (d *datetimeDecoder) zoneName(name string) error {
 
 // date decodes a date with punctuation, which consists of numbers and possibly a month name.
 func (d *datetimeDecoder) date(text string) error {
-	parts := strings.FieldsFunc(text, func(r rune) bool { return !isDigit(byte(r)) && !isAlpha(byte(r)) })
+	parts := strings.FieldsFunc(text, func(r rune) bool { return !ascii.IsDigit(byte(r)) && !ascii.IsAlpha(byte(r)) })
 	var numbers []string
 	var pieces []string
 	for _, p := range parts { // Split each part where digits meet letters, as in 08jan1999.
 		for p != "" {
-			n := spanOf(p, isDigit)
+			n := ascii.SpanOf(p, ascii.IsDigit)
 			if n == 0 {
-				n = spanOf(p, isAlpha)
+				n = ascii.SpanOf(p, ascii.IsAlpha)
 			}
 			pieces = append(pieces, p[:n])
 			p = p[n:]
@@ -161,7 +162,7 @@ func (d *datetimeDecoder) date(text string) error {
 		return errBadFormat
 	}
 	for _, p := range pieces {
-		if isDigit(p[0]) {
+		if ascii.IsDigit(p[0]) {
 			numbers = append(numbers, p)
 			continue
 		}
@@ -191,10 +192,7 @@ func (d *datetimeDecoder) number(text string) error {
 	if err != nil {
 		return err
 	}
-	order := MonthDayYear
-	if d.ctx != nil {
-		order = d.ctx.DateOrder
-	}
+	order := d.env.DateOrder
 	if len(text) == 3 && d.have&haveDate == haveYear && v >= 1 && v <= 366 {
 		d.dayOfYear = v
 		return d.claim(haveDayOfYear | haveMonth | haveDay)
@@ -293,7 +291,7 @@ func (d *datetimeDecoder) setJulian(whole, fraction string) error {
 	if err := d.claim(haveDate); err != nil {
 		return err
 	}
-	d.julianDays, d.hasJulian = int64(v)+minDate, 1
+	d.julianDays, d.hasJulian = int64(v)+MinDate, 1
 	if fraction != "" {
 		micros, err := fractionMicros(fraction)
 		if err != nil {
@@ -395,18 +393,15 @@ func (d *datetimeDecoder) word(text string) error {
 }
 
 func (d *datetimeDecoder) setSpecial(moment int) error {
-	location := d.ctx.location()
-	now := int64(0)
-	if d.ctx != nil {
-		now = d.ctx.TransactionTime
-	}
+	location := d.env.location()
+	now := d.env.Now
 	local := ToLocal(location, now)
-	days, micros := floorDivide(local, microsPerDay)
+	days, micros := FloorDivide(local, MicrosPerDay)
 	switch moment {
 	case specialNow:
 		d.hour, d.minute, d.second, d.micros = int(micros/3600e6), int(micros/60e6%60), int(micros/1e6%60), micros%1e6
 		d.year, d.month, d.day = DateOf(days)
-		d.offset = offsetAt(location, now)
+		d.offset = OffsetAt(location, now)
 		return d.claim(haveDate | haveTime | haveZone)
 	case specialToday, specialTomorrow, specialYesterday:
 		if moment == specialTomorrow {
@@ -484,33 +479,33 @@ func (d *datetimeDecoder) timeOfDay() int64 {
 
 // local returns the decoded date and time as a timestamp, ignoring the zone.
 func (d *datetimeDecoder) local() int64 {
-	return DaysOf(d.year, d.month, d.day)*microsPerDay + d.timeOfDay()
+	return DaysOf(d.year, d.month, d.day)*MicrosPerDay + d.timeOfDay()
 }
 
 // yearFits reports whether the year is small enough for timestamp arithmetic not to overflow.
 func (d *datetimeDecoder) yearFits() bool { return d.year > -4800 && d.year < 294300 }
 
-func parseDate(ctx *Context, text string) (Datum, error) {
+func ParseDate(env Settings, text string) (int64, error) {
 	if days, ok := plainDate(text); ok {
-		return Int(days), nil
+		return days, nil
 	}
-	d, err := decodeDatetime(ctx, text, false)
+	d, err := decodeDatetime(env, text, false)
 	if err != nil {
-		return DNull, datetimeError(err, Date, text)
+		return 0, datetimeError(err, "date", text)
 	}
 	switch d.special {
 	case specialInfinity:
-		return Int(InfiniteTime), nil
+		return Infinity, nil
 	case specialNegativeInfinity:
-		return Int(NegativeInfiniteTime), nil
+		return NegativeInfinity, nil
 	case specialEpoch:
-		return Int(-postgresEpoch / 86400), nil
+		return -postgresEpoch / 86400, nil
 	}
 	days := DaysOf(d.year, d.month, d.day)
-	if days < minDate || days >= endDate {
-		return DNull, pgerror.Newf(pgerror.DatetimeFieldOverflow, "date out of range: \"%s\"", text)
+	if days < MinDate || days >= EndDate {
+		return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "date out of range: \"%s\"", text)
 	}
-	return Int(days), nil
+	return days, nil
 }
 
 // plainTimestamp is the fast path for yyyy-mm-dd hh:mm:ss[.ffffff].
@@ -523,7 +518,7 @@ func plainTimestamp(s string) (int64, bool) {
 		return 0, false
 	}
 	for _, i := range [...]int{11, 12, 14, 15, 17, 18} {
-		if !isDigit(s[i]) {
+		if !ascii.IsDigit(s[i]) {
 			return 0, false
 		}
 	}
@@ -534,13 +529,13 @@ func plainTimestamp(s string) (int64, bool) {
 	}
 	micros, unit := int64(0), int64(100000)
 	for i := 20; i < len(s); i++ {
-		if !isDigit(s[i]) {
+		if !ascii.IsDigit(s[i]) {
 			return 0, false
 		}
 		micros += int64(s[i]-'0') * unit
 		unit /= 10
 	}
-	return days*microsPerDay + hour*3600e6 + minute*60e6 + second*1e6 + micros, true
+	return days*MicrosPerDay + hour*3600e6 + minute*60e6 + second*1e6 + micros, true
 }
 
 // plainDate is the fast path for yyyy-mm-dd.
@@ -549,7 +544,7 @@ func plainDate(s string) (int64, bool) {
 		return 0, false
 	}
 	for _, i := range [...]int{0, 1, 2, 3, 5, 6, 8, 9} {
-		if !isDigit(s[i]) {
+		if !ascii.IsDigit(s[i]) {
 			return 0, false
 		}
 	}
@@ -561,103 +556,102 @@ func plainDate(s string) (int64, bool) {
 	return DaysOf(year, month, day), true
 }
 
-func parseTimestamp(ctx *Context, text string) (Datum, error) {
-	return parseTimestampOfType(ctx, Timestamp, text)
+func ParseTimestamp(env Settings, text string) (int64, error) {
+	return parseTimestampOfType(env, "timestamp", text)
 }
 
-func parseTimestampTZ(ctx *Context, text string) (Datum, error) {
-	return parseTimestampOfType(ctx, TimestampTZ, text)
+func ParseTimestampTZ(env Settings, text string) (int64, error) {
+	return parseTimestampOfType(env, timestampTZName, text)
 }
 
-func parseTimestampOfType(ctx *Context, t *T, text string) (Datum, error) {
+const timestampTZName = "timestamp with time zone"
+
+func parseTimestampOfType(env Settings, typeName, text string) (int64, error) {
 	if v, ok := plainTimestamp(text); ok {
-		if t.OID == TimestampTZOID {
-			v = ToUTC(ctx.location(), v)
+		if typeName == timestampTZName {
+			v = ToUTC(env.location(), v)
 		}
-		return Int(v), nil
+		return v, nil
 	}
-	d, err := decodeDatetime(ctx, text, false)
+	d, err := decodeDatetime(env, text, false)
 	if err != nil {
-		return DNull, datetimeError(err, t, text)
+		return 0, datetimeError(err, typeName, text)
 	}
 	switch d.special {
 	case specialInfinity:
-		return Int(InfiniteTime), nil
+		return Infinity, nil
 	case specialNegativeInfinity:
-		return Int(NegativeInfiniteTime), nil
+		return NegativeInfinity, nil
 	case specialEpoch:
-		return Int(-postgresEpoch * 1e6), nil
+		return -postgresEpoch * 1e6, nil
 	}
 	outOfRange := pgerror.Newf(pgerror.DatetimeFieldOverflow, "timestamp out of range: \"%s\"", text)
 	if !d.yearFits() {
-		return DNull, outOfRange
+		return 0, outOfRange
 	}
 	v := d.local()
-	if t.OID == TimestampTZOID {
+	if typeName == timestampTZName {
 		if d.have&haveZone != 0 && d.location == nil {
 			v -= int64(d.offset) * 1e6
 		} else {
 			location := d.location
 			if location == nil {
-				location = ctx.location()
+				location = env.location()
 			}
 			v = ToUTC(location, v)
 		}
 	}
-	if !validTimestamp(v) {
-		return DNull, outOfRange
+	if !ValidTimestamp(v) {
+		return 0, outOfRange
 	}
-	return Int(v), nil
+	return v, nil
 }
 
-func parseTime(ctx *Context, text string) (Datum, error) {
-	d, err := decodeDatetime(ctx, text, true)
+func ParseTime(env Settings, text string) (int64, error) {
+	d, err := decodeDatetime(env, text, true)
 	if err == nil && d.have&haveTime == 0 {
 		err = errBadFormat
 	}
 	if err == nil && (d.location != nil && d.have&haveDate == 0 && !fixedZone(d.location)) {
 		err = errBadFormat
 	}
-	if err == nil && d.timeOfDay() > microsPerDay {
+	if err == nil && d.timeOfDay() > MicrosPerDay {
 		err = errFieldOverflow
 	}
 	if err != nil {
-		return DNull, datetimeError(err, Time, text)
+		return 0, datetimeError(err, "time", text)
 	}
-	return Int(d.timeOfDay()), nil
+	return d.timeOfDay(), nil
 }
 
-func parseTimeTZ(ctx *Context, text string) (Datum, error) {
-	d, err := decodeDatetime(ctx, text, true)
+func ParseTimeTZ(env Settings, text string) (int64, error) {
+	d, err := decodeDatetime(env, text, true)
 	if err == nil && d.have&haveTime == 0 {
 		err = errBadFormat
 	}
-	if err == nil && d.timeOfDay() > microsPerDay {
+	if err == nil && d.timeOfDay() > MicrosPerDay {
 		err = errFieldOverflow
 	}
 	if err != nil {
-		return DNull, datetimeError(err, TimeTZ, text)
+		return 0, datetimeError(err, "time with time zone", text)
 	}
 	offset := d.offset
 	if d.have&haveZone == 0 || d.location != nil {
 		location := d.location
 		if location == nil {
-			location = ctx.location()
+			location = env.location()
 		} else if d.have&haveDate == 0 && !fixedZone(location) {
-			return DNull, datetimeError(errBadFormat, TimeTZ, text)
+			return 0, datetimeError(errBadFormat, "time with time zone", text)
 		}
 		if d.have&haveDate == haveDate {
-			offset = offsetOfLocal(location, d.local())
+			offset = OffsetOfLocal(location, d.local())
 		} else {
-			now := int64(0)
-			if ctx != nil {
-				now = ctx.TransactionTime
-			}
-			days, _ := floorDivide(ToLocal(location, now), microsPerDay)
-			offset = offsetOfLocal(location, days*microsPerDay+d.timeOfDay())
+			now := env.Now
+			days, _ := FloorDivide(ToLocal(location, now), MicrosPerDay)
+			offset = OffsetOfLocal(location, days*MicrosPerDay+d.timeOfDay())
 		}
 	}
-	return packTimeTZ(d.timeOfDay(), offset), nil
+	return PackTimeTZ(d.timeOfDay(), offset), nil
 }
 
 // fixedZone reports whether a zone's offset never changes.

@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import (
 	"cmp"
@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/checked"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
 func intervalOutOfRange() *pgerror.Error {
@@ -70,14 +73,14 @@ type intervalSum struct {
 }
 
 func (s *intervalSum) addMicros(unit float64, v int64, fraction float64) error {
-	whole, ok := mulInt64(v, int64(unit))
+	whole, ok := checked.Multiply(v, int64(unit))
 	if !ok {
 		return errIntervalOverflow
 	}
-	if whole, ok = addInt64(whole, roundHalf(fraction*unit)); !ok {
+	if whole, ok = checked.Add(whole, roundHalf(fraction*unit)); !ok {
 		return errIntervalOverflow
 	}
-	if s.micros, ok = addInt64(s.micros, whole); !ok {
+	if s.micros, ok = checked.Add(s.micros, whole); !ok {
 		return errIntervalOverflow
 	}
 	return nil
@@ -99,7 +102,7 @@ func (s *intervalSum) addDays(unit float64, v int64, fraction float64) error {
 	days := fraction * unit
 	whole := math.Trunc(days)
 	s.days += v*int64(unit) + int64(whole)
-	return s.addMicros(float64(microsPerDay), 0, days-whole)
+	return s.addMicros(float64(MicrosPerDay), 0, days-whole)
 }
 
 func (s *intervalSum) add(unit intervalUnit, v int64, fraction float64) error {
@@ -126,25 +129,25 @@ func (s *intervalSum) add(unit intervalUnit, v int64, fraction float64) error {
 	return s.addMicros(microsOf[unit], v, fraction)
 }
 
-func (s *intervalSum) value() (IntervalValue, error) {
+func (s *intervalSum) value() (Interval, error) {
 	if s.months != int64(int32(s.months)) || s.days != int64(int32(s.days)) {
-		return IntervalValue{}, errIntervalOverflow
+		return Interval{}, errIntervalOverflow
 	}
-	return IntervalValue{Months: int32(s.months), Days: int32(s.days), Micros: s.micros}, nil
+	return Interval{Months: int32(s.months), Days: int32(s.days), Micros: s.micros}, nil
 }
 
-func parseInterval(ctx *Context, text string, typmod int32) (Datum, error) {
-	switch strings.ToLower(trimSpace(text)) {
+func ParseInterval(env Settings, text string, typmod int32) (Interval, error) {
+	switch strings.ToLower(ascii.TrimSpace(text)) {
 	case "infinity", "+infinity":
-		return IntervalOf(InfiniteInterval(1)), nil
+		return InfiniteInterval(1), nil
 	case "-infinity":
-		return IntervalOf(InfiniteInterval(-1)), nil
+		return InfiniteInterval(-1), nil
 	}
-	fields := int32(intervalFullRange)
+	fields := int32(IntervalFullRange)
 	if typmod >= 0 {
-		fields = typmod >> 16 & intervalFullRange
+		fields = typmod >> 16 & IntervalFullRange
 	}
-	v, err := decodeInterval(ctx, text, fields)
+	v, err := decodeInterval(env, text, fields)
 	if err == errBadFormat {
 		if iso, ok := strings.CutPrefix(text, "P"); ok {
 			v, err = decodeISOInterval(iso)
@@ -154,41 +157,41 @@ func parseInterval(ctx *Context, text string, typmod int32) (Datum, error) {
 		err = errIntervalOverflow
 	}
 	if err != nil {
-		return DNull, datetimeError(err, Interval, text)
+		return Interval{}, datetimeError(err, "interval", text)
 	}
-	return IntervalOf(v), nil
+	return v, nil
 }
 
 // rightmostUnit returns the smallest unit in an interval type's field mask, which is the unit of a bare number.
 func rightmostUnit(fields int32) intervalUnit {
 	switch {
-	case fields == intervalFullRange || fields&intervalSecond != 0:
+	case fields == IntervalFullRange || fields&IntervalSecond != 0:
 		return secondUnit
-	case fields&intervalMinute != 0:
+	case fields&IntervalMinute != 0:
 		return minuteUnit
-	case fields&intervalHour != 0:
+	case fields&IntervalHour != 0:
 		return hourUnit
-	case fields&intervalDay != 0:
+	case fields&IntervalDay != 0:
 		return dayUnit
-	case fields&intervalMonth != 0:
+	case fields&IntervalMonth != 0:
 		return monthUnit
-	case fields&intervalYear != 0:
+	case fields&IntervalYear != 0:
 		return yearUnit
 	}
 	return secondUnit
 }
 
 // decodeInterval decodes the fields from right to left, because a unit follows its number.
-func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue, error) {
+func decodeInterval(env Settings, text string, rangeFields int32) (Interval, error) {
 	fields, err := splitDatetime(text)
 	if err != nil || len(fields) == 0 {
-		return IntervalValue{}, errBadFormat
+		return Interval{}, errBadFormat
 	}
 	var sum intervalSum
 	unit := noUnit
 	seen := make(map[intervalUnit]bool)
 	ago := false
-	negative := ctx != nil && ctx.IntervalStyle == SQLStandardIntervals && leadingMinusOnly(fields)
+	negative := env.IntervalStyle == SQLStandardIntervals && leadingMinusOnly(fields)
 	claim := func(u intervalUnit) error {
 		if seen[u] {
 			return errBadFormat
@@ -204,7 +207,7 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 			u, ok := intervalUnits[name]
 			followsNumber := i > 0 && fields[i-1].kind != wordField && fields[i-1].kind != specialField
 			if !ok || u == agoUnit && i < len(fields)-1 || u != agoUnit && !followsNumber {
-				return IntervalValue{}, errBadFormat
+				return Interval{}, errBadFormat
 			}
 			if unit = u; u == agoUnit {
 				ago = true
@@ -212,33 +215,33 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 		case f.kind == timeField || f.kind == signedField && strings.Contains(f.text, ":"):
 			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] ||
 				seen[microsecondUnit] {
-				return IntervalValue{}, errBadFormat
+				return Interval{}, errBadFormat
 			}
 			if err := sum.addClock(f.text, rangeFields, negative); err != nil {
-				return IntervalValue{}, err
+				return Interval{}, err
 			}
 			seen[hourUnit], seen[minuteUnit], seen[secondUnit] = true, true, true
 			seen[millisecondUnit], seen[microsecondUnit] = true, true
 			unit = dayUnit
 		default:
 			if unit == agoUnit {
-				return IntervalValue{}, errBadFormat
+				return Interval{}, errBadFormat
 			}
 			if unit == noUnit {
 				unit = rightmostUnit(rangeFields)
 			}
 			u, err := sum.addNumber(f.text, unit, negative)
 			if err != nil {
-				return IntervalValue{}, err
+				return Interval{}, err
 			}
 			if err := claim(u); err != nil {
-				return IntervalValue{}, err
+				return Interval{}, err
 			}
 			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
 				// Seconds with a fraction, as in '1.5 seconds', also count as giving the milliseconds and microseconds,
 				// so those units may not appear separately.
 				if err := cmp.Or(claim(millisecondUnit), claim(microsecondUnit)); err != nil {
-					return IntervalValue{}, err
+					return Interval{}, err
 				}
 			}
 			if unit = u; u == hourUnit {
@@ -250,7 +253,7 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 		}
 	}
 	if len(seen) == 0 {
-		return IntervalValue{}, errBadFormat
+		return Interval{}, errBadFormat
 	}
 	v, err := sum.value()
 	if err == nil && ago {
@@ -281,7 +284,7 @@ func (s *intervalSum) addClock(text string, rangeFields int32, negative bool) er
 		negative = text[0] == '-'
 		text = text[1:]
 	}
-	hour, minute, second, micros, err := clock(text, rangeFields == intervalMinute|intervalSecond)
+	hour, minute, second, micros, err := clock(text, rangeFields == IntervalMinute|IntervalSecond)
 	if err != nil {
 		return err
 	}
@@ -323,7 +326,7 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 		return monthUnit, nil
 	}
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
-	if spanOf(whole, isDigit) != len(whole) || spanOf(fractionDigits, isDigit) != len(fractionDigits) ||
+	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) || ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
 		whole == "" && fractionDigits == "" {
 		return 0, errBadFormat
 	}
@@ -351,21 +354,21 @@ func intervalFieldError(err error) error {
 	return err
 }
 
-// adjustInterval truncates an interval to the fields of its type, and rounds it to the type's precision.
-func adjustInterval(v IntervalValue, typmod int32) (IntervalValue, error) {
+// AdjustInterval truncates an interval to the fields of its type, and rounds it to the type's precision.
+func AdjustInterval(v Interval, typmod int32) (Interval, error) {
 	if typmod < 0 || v.Infinity() != 0 {
 		return v, nil
 	}
-	fields, precision := typmod>>16&intervalFullRange, typmod&0xffff
-	if fields != intervalFullRange {
-		const all = intervalYear | intervalMonth | intervalDay | intervalHour | intervalMinute | intervalSecond
+	fields, precision := typmod>>16&IntervalFullRange, typmod&0xffff
+	if fields != IntervalFullRange {
+		const all = IntervalYear | IntervalMonth | IntervalDay | IntervalHour | IntervalMinute | IntervalSecond
 		fields &= all
 		lowest := rightmostUnit(fields)
 		switch lowest {
 		case yearUnit:
-			v = IntervalValue{Months: v.Months / 12 * 12}
+			v = Interval{Months: v.Months / 12 * 12}
 		case monthUnit:
-			v = IntervalValue{Months: v.Months}
+			v = Interval{Months: v.Months}
 		case dayUnit:
 			v.Micros = 0
 		case hourUnit:
@@ -374,13 +377,13 @@ func adjustInterval(v IntervalValue, typmod int32) (IntervalValue, error) {
 			v.Micros = v.Micros / 60e6 * 60e6
 		}
 	}
-	if precision != intervalFullPrecision {
+	if precision != IntervalFullPrecision {
 		// Rounding adds half a unit, which can overflow.
-		if half := int64(uint64Powers[6-min(precision, 6)]) / 2; v.Micros > math.MaxInt64-half ||
+		if half := int64(decimal.Uint64Powers[6-min(precision, 6)]) / 2; v.Micros > math.MaxInt64-half ||
 			v.Micros < math.MinInt64+half {
 			return v, intervalOutOfRange()
 		}
-		v.Micros = roundMicros(v.Micros, precision)
+		v.Micros = RoundMicros(v.Micros, precision)
 	}
 	return v, nil
 }

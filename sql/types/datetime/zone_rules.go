@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import (
 	"cmp"
@@ -60,7 +60,7 @@ func equivalentTime(location *time.Location, seconds int64) int64 {
 	return seconds%cycle + cycle
 }
 
-//go:embed pgdata/changing_zones.tsv
+//go:embed changing_zones.tsv
 var changingZoneData string
 
 // changingZones are the abbreviations, in lower case, whose offset has changed over time.

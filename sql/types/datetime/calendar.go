@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import (
 	"math"
@@ -6,23 +6,47 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
+
+// postgresEpoch is 2000-01-01 in Unix seconds.
+const postgresEpoch = 946684800
+
+// EpochMicros is the time of the timestamptz 0, 2000-01-01, in microseconds since the Unix epoch.
+const EpochMicros = postgresEpoch * 1_000_000
+
+// TimestampOf converts a time.Time to a timestamptz value.
+func TimestampOf(t time.Time) int64 { return (t.Unix()-postgresEpoch)*1e6 + int64(t.Nanosecond()/1000) }
+
+// TimeOf converts a finite timestamptz value to a time.Time in UTC.
+func TimeOf(timestamp int64) time.Time {
+	seconds, micros := FloorDivide(timestamp, 1e6)
+	return time.Unix(seconds+postgresEpoch, micros*1000).UTC()
+}
+
+func FloorDivide(a, b int64) (quotient, remainder int64) {
+	quotient, remainder = a/b, a%b
+	if remainder < 0 {
+		quotient, remainder = quotient-1, remainder+b
+	}
+	return quotient, remainder
+}
 
 // Dates count days, and timestamps microseconds, since 2000-01-01. In both, InfiniteTime and NegativeInfiniteTime
 // represent ±infinity.
 const (
-	InfiniteTime         int64 = math.MaxInt64
-	NegativeInfiniteTime int64 = math.MinInt64
+	Infinity         int64 = math.MaxInt64
+	NegativeInfinity int64 = math.MinInt64
 
-	microsPerDay int64 = 86400 * 1e6
+	MicrosPerDay int64 = 86400 * 1e6
 
 	minTimestamp int64 = -211813488000000000 // 4714-11-24 BC
 	endTimestamp int64 = 9223371331200000000 // 294277-01-01
-	minDate      int64 = -2451545            // Julian day 0
-	endDate      int64 = 2145031949          // 5874898-01-01
+	MinDate      int64 = -2451545            // Julian day 0
+	EndDate      int64 = 2145031949          // 5874898-01-01
 )
 
-func isInfiniteTime(v int64) bool { return v == InfiniteTime || v == NegativeInfiniteTime }
+func IsInfinite(v int64) bool { return v == Infinity || v == NegativeInfinity }
 
 // DaysOf returns the number of days from 2000-01-01 to a date. Year 0 is 1 BC. The algorithm is from Howard Hinnant,
 // "chrono-Compatible Low-Level Date Algorithms".
@@ -31,7 +55,7 @@ func DaysOf(year, month, day int) int64 {
 	if month <= 2 {
 		y--
 	}
-	era, yearOfEra := floorDivide(y, 400)
+	era, yearOfEra := FloorDivide(y, 400)
 	m := int64((month + 9) % 12)
 	dayOfYear := (153*m+2)/5 + int64(day) - 1
 	dayOfEra := yearOfEra*365 + yearOfEra/4 - yearOfEra/100 + dayOfYear
@@ -40,7 +64,7 @@ func DaysOf(year, month, day int) int64 {
 
 // DateOf is the inverse of DaysOf.
 func DateOf(days int64) (year, month, day int) {
-	era, dayOfEra := floorDivide(days+10957+719468, 146097)
+	era, dayOfEra := FloorDivide(days+10957+719468, 146097)
 	yearOfEra := (dayOfEra - dayOfEra/1460 + dayOfEra/36524 - dayOfEra/146096) / 365
 	dayOfYear := dayOfEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
 	m := (5*dayOfYear + 2) / 153
@@ -69,18 +93,18 @@ func daysInMonth(year, month int) int {
 	return 31
 }
 
-func timestampOutOfRange() *pgerror.Error {
+func TimestampOutOfRange() *pgerror.Error {
 	return pgerror.New(pgerror.DatetimeFieldOverflow, "timestamp out of range")
 }
 
-func validTimestamp(v int64) bool { return v >= minTimestamp && v < endTimestamp }
+func ValidTimestamp(v int64) bool { return v >= minTimestamp && v < endTimestamp }
 
-// roundMicros rounds microseconds to a number of fractional digits of a second, half away from zero.
-func roundMicros(v int64, precision int32) int64 {
+// RoundMicros rounds microseconds to a number of fractional digits of a second, half away from zero.
+func RoundMicros(v int64, precision int32) int64 {
 	if precision < 0 || precision >= 6 {
 		return v
 	}
-	unit := int64(uint64Powers[6-precision])
+	unit := int64(decimal.Uint64Powers[6-precision])
 	if v >= 0 {
 		return (v + unit/2) / unit * unit
 	}
@@ -113,19 +137,12 @@ func appendInfinity(b []byte, v int64) []byte {
 	return append(b, "infinity"...)
 }
 
-func (c *Context) dateStyle() (DateStyle, DateOrder) {
-	if c == nil {
-		return ISODates, MonthDayYear
-	}
-	return c.DateStyle, c.DateOrder
-}
-
-func appendDate(b []byte, ctx *Context, days int64) []byte {
-	if isInfiniteTime(days) {
+func AppendDate(b []byte, env Settings, days int64) []byte {
+	if IsInfinite(days) {
 		return appendInfinity(b, days)
 	}
 	year, month, day := DateOf(days)
-	style, order := ctx.dateStyle()
+	style, order := env.DateStyle, env.DateOrder
 	separator := byte('-')
 	switch style {
 	case ISODates:
@@ -152,8 +169,8 @@ func appendDayMonth(b []byte, month, day int, separator byte, order DateOrder) [
 	return appendTwo(append(appendTwo(b, month), separator), day)
 }
 
-// appendTime formats a time of day, given in microseconds. The result can be 24:00:00.
-func appendTime(b []byte, micros int64) []byte {
+// AppendTime formats a time of day, given in microseconds. The result can be 24:00:00.
+func AppendTime(b []byte, micros int64) []byte {
 	seconds := micros / 1e6
 	b = append(appendTwo(b, int(seconds/3600)), ':')
 	b = append(appendTwo(b, int(seconds/60%60)), ':')
@@ -196,55 +213,49 @@ func appendOffset(b []byte, offset int) []byte {
 // Comparing the integers therefore gives PostgreSQL's order.
 const zoneBits = 18
 
-func packTimeTZ(micros int64, offsetEast int) Datum {
+func PackTimeTZ(micros int64, offsetEast int) int64 {
 	west := int64(-offsetEast)
-	return Int((micros+west*1e6)<<zoneBits | (west + 1<<(zoneBits-1)))
+	return (micros+west*1e6)<<zoneBits | (west + 1<<(zoneBits-1))
 }
 
-// unpackTimeTZ returns the time of day in microseconds and the offset in seconds east of UTC.
-func unpackTimeTZ(v int64) (micros int64, offsetEast int) {
+// UnpackTimeTZ returns the time of day in microseconds and the offset in seconds east of UTC.
+func UnpackTimeTZ(v int64) (micros int64, offsetEast int) {
 	west := v&(1<<zoneBits-1) - 1<<(zoneBits-1)
 	return v>>zoneBits - west*1e6, int(-west)
 }
 
-// TimeTZOf returns the timetz datum for a time of day in microseconds and an offset in seconds east of UTC.
-func TimeTZOf(micros int64, offsetEast int) Datum { return packTimeTZ(micros, offsetEast) }
-
-// TimeTZParts is the inverse of TimeTZOf.
-func TimeTZParts(v int64) (micros int64, offsetEast int) { return unpackTimeTZ(v) }
-
-func appendTimeTZ(b []byte, v int64) []byte {
-	micros, offset := unpackTimeTZ(v)
-	return appendOffset(appendTime(b, micros), offset)
+func AppendTimeTZ(b []byte, v int64) []byte {
+	micros, offset := UnpackTimeTZ(v)
+	return appendOffset(AppendTime(b, micros), offset)
 }
 
-func appendTimestamp(b []byte, ctx *Context, v int64) []byte {
-	return appendLocalTimestamp(b, ctx, v, 0, nil)
+func AppendTimestamp(b []byte, env Settings, v int64) []byte {
+	return appendLocalTimestamp(b, env, v, 0, nil)
 }
 
-func appendTimestampTZ(b []byte, ctx *Context, v int64) []byte {
-	if isInfiniteTime(v) {
+func AppendTimestampTZ(b []byte, env Settings, v int64) []byte {
+	if IsInfinite(v) {
 		return appendInfinity(b, v)
 	}
-	location := ctx.location()
-	offset := offsetAt(location, v)
-	return appendLocalTimestamp(b, ctx, v+int64(offset)*1e6, offset, location)
+	location := env.location()
+	offset := OffsetAt(location, v)
+	return appendLocalTimestamp(b, env, v+int64(offset)*1e6, offset, location)
 }
 
 // appendLocalTimestamp formats a local date and time. location is nil for a timestamp without time zone.
-func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, location *time.Location) []byte {
-	if isInfiniteTime(local) {
+func appendLocalTimestamp(b []byte, env Settings, local int64, offset int, location *time.Location) []byte {
+	if IsInfinite(local) {
 		return appendInfinity(b, local)
 	}
-	days, micros := floorDivide(local, microsPerDay)
+	days, micros := FloorDivide(local, MicrosPerDay)
 	year, month, day := DateOf(days)
-	style, order := ctx.dateStyle()
+	style, order := env.DateStyle, env.DateOrder
 	switch style {
 	case ISODates:
 		b = append(appendYear(b, year), '-')
 		b = append(appendTwo(b, month), '-')
 		b = append(appendTwo(b, day), ' ')
-		b = appendTime(b, micros)
+		b = AppendTime(b, micros)
 		if location != nil {
 			b = appendOffset(b, offset)
 		}
@@ -259,7 +270,7 @@ func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, locat
 			b = append(b, monthNames[month-1]...)
 			b = appendTwo(append(b, ' '), day)
 		}
-		b = appendTime(append(b, ' '), micros)
+		b = AppendTime(append(b, ' '), micros)
 		b = appendYear(append(b, ' '), year)
 	default:
 		separator := byte('/')
@@ -268,7 +279,7 @@ func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, locat
 		}
 		b = append(appendDayMonth(b, month, day, separator, order), separator)
 		b = append(appendYear(b, year), ' ')
-		b = appendTime(b, micros)
+		b = AppendTime(b, micros)
 	}
 	if location != nil {
 		b = appendZoneName(b, style, local, offset, location)
@@ -290,7 +301,7 @@ func appendZoneName(b []byte, style DateStyle, local int64, offset int, location
 
 // weekday returns the day of the week, with Sunday as 0.
 func weekday(days int64) int {
-	_, w := floorDivide(days+6, 7) // 2000-01-01 was a Saturday
+	_, w := FloorDivide(days+6, 7) // 2000-01-01 was a Saturday
 	return int(w)
 }
 

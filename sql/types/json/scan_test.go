@@ -1,10 +1,11 @@
-package types
+package json
 
 import (
 	"math/rand/v2"
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
@@ -21,23 +22,23 @@ func TestJSONBFieldAgreesWithTheParser(t *testing.T) {
 	var value func(kind, depth int) string
 	value = func(kind, depth int) string {
 		if kind > 1 || depth == 0 {
-			return []string{"1", string(AppendJSONString(nil, word()))}[random.IntN(2)]
+			return []string{"1", string(AppendString(nil, word()))}[random.IntN(2)]
 		}
 		children := make([]string, random.IntN(7))
 		for i := range children {
 			children[i] = value(random.IntN(5), depth-1)
 			if kind == 0 {
-				children[i] = string(AppendJSONString(nil, word())) + ":" + children[i]
+				children[i] = string(AppendString(nil, word())) + ":" + children[i]
 			}
 		}
 		return "{["[kind:kind+1] + strings.Join(children, ",") + "}]"[kind:kind+1]
 	}
 	for range 5000 {
-		d, err := parseJSONB(nil, value(0, 3))
+		normal, err := Normalize(limit.None, value(0, 3))
 		if err != nil {
 			t.Fatal(err)
 		}
-		tree, _ := mustJSON(d.S)
+		tree, _ := Parse(normal)
 		keys := []string{"", "a", ", ", ": ", word(), word()}
 		for key := range tree.Children {
 			keys = append(keys, key)
@@ -47,8 +48,8 @@ func TestJSONBFieldAgreesWithTheParser(t *testing.T) {
 			if field := tree.Field(key); field != nil {
 				want = field.Raw
 			}
-			if got := jsonbField(d.S, key); got != want {
-				t.Fatalf("key %q of %s: got %s, want %s", key, d.S, got, want)
+			if got := jsonbField(normal, key); got != want {
+				t.Fatalf("key %q of %s: got %s, want %s", key, normal, got, want)
 			}
 		}
 	}

@@ -1,30 +1,36 @@
-package types
+package json
 
 import (
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// parseJSONB converts a text to jsonb's normal form in one pass, without building a tree.
-func parseJSONB(ctx *Context, text string) (Datum, error) {
-	p := jsonParser{text: text, binary: true, normal: &jsonbWriter{ctx: ctx, out: make([]byte, 0, len(text)+16)}}
+// Normalize converts a text to jsonb's normal form in one pass, without building a tree.
+func Normalize(limiter limit.Limiter, text string) (string, error) {
+	p := parser{text: text, binary: true, normal: &jsonbWriter{limiter: limiter, out: make([]byte, 0, len(text)+16)}}
 	if _, err := p.document(); err != nil {
-		return DNull, err
+		return "", err
 	}
-	return String(string(p.normal.out)), nil
+	return string(p.normal.out), nil
 }
 
 // A jsonbWriter receives the parts of a document from the parser and writes them in jsonb's normal form. Its methods
 // do nothing if it is nil.
 type jsonbWriter struct {
-	ctx *Context
-	out []byte
+	limiter limit.Limiter
+	out     []byte
 	// members holds the members of the open objects, starting with the outermost.
 	members []jsonbMember
 	// expansion is the number of bytes by which numbers have grown when written without an exponent, as 1e1000 does.
 	// The writer reserves that memory itself, because the guard's estimate is based on the length of the input.
 	expansion int64
 }
+
+// outputCopies covers a growing buffer and the result.
+const outputCopies = 3
 
 // A jsonbMember is a key and its value, which are out[start:end].
 type jsonbMember struct {
@@ -40,8 +46,8 @@ func (w *jsonbWriter) punctuation(s string) {
 
 // value writes v if it is a scalar. It does nothing for an array or object, whose contents were already written piece
 // by piece as the parser read them.
-func (w *jsonbWriter) value(v *JSONValue) (err error) {
-	if w == nil || !v.isScalar() {
+func (w *jsonbWriter) value(v *Value) (err error) {
+	if w == nil || !v.IsScalar() {
 		return nil
 	}
 	before := len(w.out)
@@ -50,11 +56,11 @@ func (w *jsonbWriter) value(v *JSONValue) (err error) {
 	}
 	if longer := len(w.out) - before - len(v.Raw); longer > 0 {
 		w.expansion += int64(longer)
-		if err := w.ctx.Reserve(copies.PerByte * w.expansion); err != nil {
+		if err := w.limiter.Reserve(outputCopies * w.expansion); err != nil {
 			return err
 		}
 	}
-	return w.ctx.Interrupted()
+	return w.limiter.Interrupted()
 }
 
 // beginObject writes the opening brace. It returns the index in w.members at which the object's members start, which
@@ -70,7 +76,7 @@ func (w *jsonbWriter) beginObject() (firstMember int) {
 func (w *jsonbWriter) beginMember(key string) {
 	if w != nil {
 		w.members = append(w.members, jsonbMember{key: key, start: len(w.out)})
-		w.out = append(AppendJSONString(w.out, key), ": "...)
+		w.out = append(AppendString(w.out, key), ": "...)
 	}
 }
 
@@ -86,13 +92,13 @@ func (w *jsonbWriter) endObject(firstMember int) error {
 	}
 	members := w.members[firstMember:]
 	for i := 1; i < len(members); i++ {
-		if compareJSONKeys(members[i-1].key, members[i].key) >= 0 {
+		if CompareKeys(members[i-1].key, members[i].key) >= 0 {
 			w.reorder(members)
 			break
 		}
 	}
 	w.out, w.members = append(w.out, '}'), w.members[:firstMember]
-	return w.ctx.Interrupted()
+	return w.limiter.Interrupted()
 }
 
 // reorder rewrites the members of the innermost object in key order, keeping the last of any duplicates.
@@ -100,7 +106,7 @@ func (w *jsonbWriter) reorder(members []jsonbMember) {
 	start := members[0].start
 	written := slices.Clone(w.out[start:])
 	slices.SortFunc(members, func(a, b jsonbMember) int {
-		if c := compareJSONKeys(a.key, b.key); c != 0 {
+		if c := CompareKeys(a.key, b.key); c != 0 {
 			return c
 		}
 		return b.start - a.start
@@ -117,6 +123,6 @@ func (w *jsonbWriter) reorder(members []jsonbMember) {
 // isNormalNumber reports whether a JSON number is written as jsonb writes it and is within the range of numeric.
 func isNormalNumber(s string) bool {
 	whole, fraction, _ := strings.Cut(s, ".")
-	return len(whole) <= numericMaxIntegral && len(fraction) <= numericMaxScale && whole != "-0" &&
+	return len(whole) <= decimal.MaxIntegral && len(fraction) <= decimal.MaxScale && whole != "-0" &&
 		strings.IndexByte(s, 'e') < 0 && strings.IndexByte(s, 'E') < 0
 }

@@ -1,4 +1,4 @@
-package types
+package limit
 
 import (
 	"sync"
@@ -8,20 +8,20 @@ import (
 // maxCacheEntries bounds a cache, because statements can name millions of type modifiers, locales and pairs of types.
 const maxCacheEntries = 10000
 
-// A cache is a map of small values that all sessions share. It is cleared after each maxCacheEntries additions. The
+// A Cache is a map of small values that all sessions share. It is cleared after each maxCacheEntries additions. The
 // zero value is empty. It is safe for concurrent use.
-type cache[K comparable, V any] struct {
+type Cache[K comparable, V any] struct {
 	entries   sync.Map
 	additions atomic.Int64
 }
 
-func (c *cache[K, V]) load(key K) (V, bool) {
+func (c *Cache[K, V]) Load(key K) (V, bool) {
 	entry, _ := c.entries.Load(key)
 	value, ok := entry.(V)
 	return value, ok
 }
 
-func (c *cache[K, V]) store(key K, value V) {
+func (c *Cache[K, V]) Store(key K, value V) {
 	if c.additions.Add(1)%maxCacheEntries == 0 {
 		c.entries.Clear()
 	}

@@ -1,4 +1,4 @@
-package types
+package json
 
 import (
 	"fmt"
@@ -8,24 +8,26 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/decimal"
 )
 
-// JSONKind is the kind of a JSON value. The constants are in jsonb's sort order.
-type JSONKind uint8
+// Kind is the kind of a JSON value. The constants are in jsonb's sort order.
+type Kind uint8
 
 // The kinds of JSON values.
 const (
-	JSONNull JSONKind = iota
-	JSONString
-	JSONNumber
-	JSONBoolean
-	JSONArray
-	JSONObject
+	Null Kind = iota
+	String
+	Number
+	Boolean
+	Array
+	Object
 )
 
-// JSONValue is a parsed JSON value.
-type JSONValue struct {
-	Kind JSONKind
+// Value is a parsed JSON value.
+type Value struct {
+	Kind Kind
 	// unparsed is positive if Items or Fields have not been read from Raw yet, and searched is set once Field has
 	// looked into Raw instead. See lazyJSON.
 	unparsed int8
@@ -35,20 +37,20 @@ type JSONValue struct {
 	// String is the value of a JSONString, without escapes.
 	String string
 	Bool   bool
-	Items  []JSONValue  // for an array
-	Fields []JSONMember // for an object, in input order and including duplicates
-	// datetime is set for a string that jsonpath's datetime() method has converted, and is nil otherwise.
-	datetime *PathDatetime
+	Items  []Value  // for an array
+	Fields []Member // for an object, in input order and including duplicates
+	// Typed is the SQL value to which a caller has converted a string, or nil. This package does not use it.
+	Typed any
 }
 
-// JSONMember is a field of an object.
-type JSONMember struct {
+// Member is a field of an object.
+type Member struct {
 	Key   string
-	Value JSONValue
+	Value Value
 }
 
 // Children yields the fields of an object, or the elements of an array with empty keys.
-func (v *JSONValue) Children(yield func(key string, child *JSONValue) bool) {
+func (v *Value) Children(yield func(key string, child *Value) bool) {
 	for i := range v.Items {
 		if !yield("", &v.Items[i]) {
 			return
@@ -61,26 +63,30 @@ func (v *JSONValue) Children(yield func(key string, child *JSONValue) bool) {
 	}
 }
 
-// maxJSONDepth bounds recursion.
-const maxJSONDepth = 6000
+// MaxDepth bounds recursion.
+const MaxDepth = 6000
 
-// ParseJSON parses JSON text as type t, which is json or jsonb. It returns 22P02 for invalid input, and jsonb also
-// rejects \u0000.
-func ParseJSON(t *T, text string) (*JSONValue, error) {
-	p := jsonParser{text: text, binary: t.OID == JSONBOID, build: true}
+// Parse parses JSON text as the type json does. It returns 22P02 for invalid input.
+func Parse(text string) (*Value, error) {
+	p := parser{text: text, build: true}
 	return p.document()
 }
 
-func parseJSON(text string) (Datum, error) {
-	p := jsonParser{text: text}
-	if _, err := p.document(); err != nil {
-		return DNull, err
-	}
-	return String(text), nil
+// ParseJSONB is like ParseJSON for the type jsonb, which also rejects \u0000 with 22P05.
+func ParseJSONB(text string) (*Value, error) {
+	p := parser{text: text, binary: true, build: true}
+	return p.document()
 }
 
-// jsonParser reads JSON by recursive descent.
-type jsonParser struct {
+// Validate returns 22P02 unless a text is valid JSON.
+func Validate(text string) error {
+	p := parser{text: text}
+	_, err := p.document()
+	return err
+}
+
+// parser reads JSON by recursive descent.
+type parser struct {
 	text   string
 	at     int
 	binary bool // parsing jsonb
@@ -91,7 +97,7 @@ type jsonParser struct {
 	depth  int
 }
 
-func (p *jsonParser) document() (*JSONValue, error) {
+func (p *parser) document() (*Value, error) {
 	p.space()
 	v, err := p.value("JSON value")
 	if err != nil {
@@ -106,25 +112,25 @@ func (p *jsonParser) document() (*JSONValue, error) {
 
 var jsonSpace = [256]bool{' ': true, '\t': true, '\n': true, '\r': true}
 
-func (p *jsonParser) space() {
+func (p *parser) space() {
 	for p.at < len(p.text) && jsonSpace[p.text[p.at]] {
 		p.at++
 	}
 }
 
 // tokenEnd returns the end of the token at p.at, for error messages.
-func (p *jsonParser) tokenEnd() int {
+func (p *parser) tokenEnd() int {
 	c := p.text[p.at]
-	if c >= utf8.RuneSelf || isAlpha(c) || isDigit(c) || c == '_' || c == '-' {
+	if c >= utf8.RuneSelf || ascii.IsAlpha(c) || ascii.IsDigit(c) || c == '_' || c == '-' {
 		n := p.at
 		for n < len(p.text) &&
-			(p.text[n] >= utf8.RuneSelf || isAlpha(p.text[n]) || isDigit(p.text[n]) || p.text[n] == '_' || n == p.at) {
+			(p.text[n] >= utf8.RuneSelf || ascii.IsAlpha(p.text[n]) || ascii.IsDigit(p.text[n]) || p.text[n] == '_' || n == p.at) {
 			n++
 		}
 		return n
 	}
 	if c == '"' {
-		q := jsonParser{text: p.text, at: p.at}
+		q := parser{text: p.text, at: p.at}
 		if _, err := q.string(); err == nil {
 			return q.at
 		}
@@ -133,16 +139,16 @@ func (p *jsonParser) tokenEnd() int {
 }
 
 // validToken reports whether a valid token begins at p.at.
-func (p *jsonParser) validToken() bool {
+func (p *parser) validToken() bool {
 	c := p.text[p.at]
 	if strings.IndexByte(`{}[],:"`, c) >= 0 {
 		return true
 	}
 	word := p.text[p.at:p.tokenEnd()]
-	return word == "true" || word == "false" || word == "null" || isDigit(c) || c == '-'
+	return word == "true" || word == "false" || word == "null" || ascii.IsDigit(c) || c == '-'
 }
 
-func (p *jsonParser) failure(end int, detail string) *pgerror.Error {
+func (p *parser) failure(end int, detail string) *pgerror.Error {
 	name := "json"
 	e := pgerror.New(pgerror.InvalidTextRepresentation, "invalid input syntax for type "+name)
 	e.Detail = detail
@@ -151,7 +157,7 @@ func (p *jsonParser) failure(end int, detail string) *pgerror.Error {
 }
 
 // context returns the excerpt of the input that PostgreSQL shows in an error's CONTEXT.
-func (p *jsonParser) context(end int) string {
+func (p *parser) context(end int) string {
 	line, start := 1, 0
 	for i := 0; i < end && i < len(p.text); i++ {
 		if p.text[i] == '\n' {
@@ -177,13 +183,13 @@ func (p *jsonParser) context(end int) string {
 	return fmt.Sprintf("JSON data, line %d: %s%s%s", line, prefix, p.text[from:end], suffix)
 }
 
-func (p *jsonParser) expected(what string) error {
+func (p *parser) expected(what string) error {
 	if p.at >= len(p.text) {
 		return p.failure(len(p.text), "The input string ended unexpectedly.")
 	}
 	end := p.tokenEnd()
-	if c := p.text[p.at]; c == '-' || isDigit(c) {
-		q := jsonParser{text: p.text, at: p.at}
+	if c := p.text[p.at]; c == '-' || ascii.IsDigit(c) {
+		q := parser{text: p.text, at: p.at}
 		if err := q.number(); err != nil {
 			return err
 		}
@@ -192,19 +198,19 @@ func (p *jsonParser) expected(what string) error {
 		return p.failure(end, fmt.Sprintf("Token \"%s\" is invalid.", p.text[p.at:end]))
 	}
 	if p.text[p.at] == '"' {
-		if _, err := (&jsonParser{text: p.text, at: p.at}).string(); err != nil {
+		if _, err := (&parser{text: p.text, at: p.at}).string(); err != nil {
 			return err
 		}
 	}
 	return p.failure(end, fmt.Sprintf("Expected %s, but found \"%s\".", what, p.text[p.at:end]))
 }
 
-func (p *jsonParser) value(what string) (JSONValue, error) {
+func (p *parser) value(what string) (Value, error) {
 	start := p.at
 	if p.at >= len(p.text) {
-		return JSONValue{}, p.expected(what)
+		return Value{}, p.expected(what)
 	}
-	var v JSONValue
+	var v Value
 	var err error
 	switch c := p.text[p.at]; {
 	case c == '{':
@@ -212,18 +218,18 @@ func (p *jsonParser) value(what string) (JSONValue, error) {
 	case c == '[':
 		v, err = p.array()
 	case c == '"':
-		v.Kind = JSONString
+		v.Kind = String
 		v.String, err = p.string()
-	case c == '-' || isDigit(c):
-		v.Kind = JSONNumber
+	case c == '-' || ascii.IsDigit(c):
+		v.Kind = Number
 		err = p.number()
 	default:
 		end := p.tokenEnd()
 		switch p.text[p.at:end] {
 		case "true":
-			v = JSONValue{Kind: JSONBoolean, Bool: true}
+			v = Value{Kind: Boolean, Bool: true}
 		case "false":
-			v = JSONValue{Kind: JSONBoolean}
+			v = Value{Kind: Boolean}
 		case "null":
 		default:
 			return v, p.expected(what)
@@ -237,8 +243,8 @@ func (p *jsonParser) value(what string) (JSONValue, error) {
 	return v, p.normal.value(&v)
 }
 
-func (p *jsonParser) enter() error {
-	if p.depth++; p.depth > maxJSONDepth {
+func (p *parser) enter() error {
+	if p.depth++; p.depth > MaxDepth {
 		return pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
 	}
 	return nil
@@ -247,8 +253,8 @@ func (p *jsonParser) enter() error {
 // likelyChildren returns the capacity with which to begin the list of the members or elements of a text.
 func likelyChildren(text string) int { return min(1+strings.Count(text[:min(len(text), 512)], ","), 8) }
 
-func (p *jsonParser) object() (JSONValue, error) {
-	v := JSONValue{Kind: JSONObject}
+func (p *parser) object() (Value, error) {
+	v := Value{Kind: Object}
 	if err := p.enter(); err != nil {
 		return v, err
 	}
@@ -261,7 +267,7 @@ func (p *jsonParser) object() (JSONValue, error) {
 		return v, p.normal.endObject(firstMember)
 	}
 	if p.build && p.depth == 1 {
-		v.Fields = make([]JSONMember, 0, likelyChildren(p.text))
+		v.Fields = make([]Member, 0, likelyChildren(p.text))
 	}
 	for first := true; ; first = false {
 		p.space()
@@ -288,7 +294,7 @@ func (p *jsonParser) object() (JSONValue, error) {
 		}
 		p.normal.endMember()
 		if p.build {
-			v.Fields = append(v.Fields, JSONMember{key, item})
+			v.Fields = append(v.Fields, Member{key, item})
 		}
 		p.space()
 		if p.at < len(p.text) && p.text[p.at] == '}' {
@@ -303,8 +309,8 @@ func (p *jsonParser) object() (JSONValue, error) {
 	}
 }
 
-func (p *jsonParser) array() (JSONValue, error) {
-	v := JSONValue{Kind: JSONArray}
+func (p *parser) array() (Value, error) {
+	v := Value{Kind: Array}
 	if err := p.enter(); err != nil {
 		return v, err
 	}
@@ -340,17 +346,17 @@ func (p *jsonParser) array() (JSONValue, error) {
 	}
 }
 
-func (p *jsonParser) number() error {
+func (p *parser) number() error {
 	s := p.text
 	i := p.at
 	if s[i] == '-' {
 		i++
 	}
-	digits := spanOf(s[i:], isDigit)
+	digits := ascii.SpanOf(s[i:], ascii.IsDigit)
 	bad := digits == 0 || digits > 1 && s[i] == '0'
 	i += digits
 	if i < len(s) && s[i] == '.' {
-		n := spanOf(s[i+1:], isDigit)
+		n := ascii.SpanOf(s[i+1:], ascii.IsDigit)
 		bad = bad || n == 0
 		i += 1 + n
 	}
@@ -359,12 +365,12 @@ func (p *jsonParser) number() error {
 		if i < len(s) && (s[i] == '+' || s[i] == '-') {
 			i++
 		}
-		n := spanOf(s[i:], isDigit)
+		n := ascii.SpanOf(s[i:], ascii.IsDigit)
 		bad = bad || n == 0
 		i += n
 	}
 	start := i
-	for i < len(s) && (isAlpha(s[i]) || isDigit(s[i]) || s[i] == '_' || s[i] >= utf8.RuneSelf) {
+	for i < len(s) && (ascii.IsAlpha(s[i]) || ascii.IsDigit(s[i]) || s[i] == '_' || s[i] >= utf8.RuneSelf) {
 		i++
 	}
 	if bad || i > start {
@@ -375,7 +381,7 @@ func (p *jsonParser) number() error {
 }
 
 // string reads a string and returns its value.
-func (p *jsonParser) string() (string, error) {
+func (p *parser) string() (string, error) {
 	start := p.at + 1
 	i := start
 	for i < len(p.text) && p.text[i] != '"' && p.text[i] != '\\' && p.text[i] >= ' ' {
@@ -431,13 +437,13 @@ func (p *jsonParser) string() (string, error) {
 	}
 }
 
-func (p *jsonParser) unicodeEscape(i int) (rune, error) {
+func (p *parser) unicodeEscape(i int) (rune, error) {
 	r := rune(0)
 	for n := 1; n <= 4; n++ {
 		if i+n >= len(p.text) {
 			return 0, p.failure(len(p.text), fmt.Sprintf("Token \"%s\" is invalid.", p.text[p.at:]))
 		}
-		digit, ok := hexDigit(p.text[i+n])
+		digit, ok := ascii.HexDigit(p.text[i+n])
 		if !ok {
 			_, size := utf8.DecodeRuneInString(p.text[i+n:])
 			return 0, p.failure(i+n+size, `"\u" must be followed by four hexadecimal digits.`)
@@ -447,7 +453,7 @@ func (p *jsonParser) unicodeEscape(i int) (rune, error) {
 	return r, nil
 }
 
-func (p *jsonParser) appendUnicode(b []byte, r, high rune, end int) ([]byte, rune, error) {
+func (p *parser) appendUnicode(b []byte, r, high rune, end int) ([]byte, rune, error) {
 	switch {
 	case !p.build && !p.binary && !p.decode: // The json type does not interpret escapes.
 		return b, 0, nil
@@ -471,8 +477,8 @@ func (p *jsonParser) appendUnicode(b []byte, r, high rune, end int) ([]byte, run
 	return utf8.AppendRune(b, r), 0, nil
 }
 
-// AppendJSONString appends s as a JSON string literal.
-func AppendJSONString(b []byte, s string) []byte {
+// AppendString appends s as a JSON string literal.
+func AppendString(b []byte, s string) []byte {
 	b = append(b, '"')
 	start := 0 // of the characters that have not been appended yet
 	for i, c := range []byte(s) {
@@ -503,23 +509,23 @@ func AppendJSONString(b []byte, s string) []byte {
 // AppendJSONB appends the value in jsonb's normal form: separators are ": " and ", ", keys are ordered by length and
 // then bytewise, the last duplicate key wins, and numbers are printed as numerics. It returns 22003 for a number that
 // is out of range.
-func (v *JSONValue) AppendJSONB(b []byte) ([]byte, error) {
+func (v *Value) AppendJSONB(b []byte) ([]byte, error) {
 	if v.unparsed > 0 {
 		return append(b, v.Raw...), nil
 	}
 	switch v.Kind {
-	case JSONString:
-		return AppendJSONString(b, v.String), nil
-	case JSONNumber:
+	case String:
+		return AppendString(b, v.String), nil
+	case Number:
 		if isNormalNumber(v.Raw) {
 			break
 		}
-		d, err := decimalFromText(v.Raw)
+		d, err := decimal.FromText(v.Raw)
 		if err != nil {
 			return nil, err
 		}
-		return appendNumeric(b, d), nil
-	case JSONArray:
+		return decimal.AppendText(b, d), nil
+	case Array:
 		b = append(b, '[')
 		var err error
 		for i := range v.Items {
@@ -531,14 +537,14 @@ func (v *JSONValue) AppendJSONB(b []byte) ([]byte, error) {
 			}
 		}
 		return append(b, ']'), nil
-	case JSONObject:
+	case Object:
 		b = append(b, '{')
 		var err error
 		for i, f := range v.sortedFields() {
 			if i > 0 {
 				b = append(b, ", "...)
 			}
-			b = append(AppendJSONString(b, f.Key), ": "...)
+			b = append(AppendString(b, f.Key), ": "...)
 			if b, err = f.Value.AppendJSONB(b); err != nil {
 				return nil, err
 			}
@@ -549,16 +555,16 @@ func (v *JSONValue) AppendJSONB(b []byte) ([]byte, error) {
 }
 
 // sortedFields returns the fields in jsonb's order, keeping the last of any duplicates.
-func (v *JSONValue) sortedFields() []JSONMember {
+func (v *Value) sortedFields() []Member {
 	sorted := true
 	for i := 1; i < len(v.Fields) && sorted; i++ {
-		sorted = compareJSONKeys(v.Fields[i-1].Key, v.Fields[i].Key) < 0
+		sorted = CompareKeys(v.Fields[i-1].Key, v.Fields[i].Key) < 0
 	}
 	if sorted {
 		return v.Fields
 	}
-	fields := append([]JSONMember{}, v.Fields...)
-	sort.SliceStable(fields, func(i, j int) bool { return compareJSONKeys(fields[i].Key, fields[j].Key) < 0 })
+	fields := append([]Member{}, v.Fields...)
+	sort.SliceStable(fields, func(i, j int) bool { return CompareKeys(fields[i].Key, fields[j].Key) < 0 })
 	kept := fields[:0]
 	for i, f := range fields {
 		if i+1 < len(fields) && fields[i+1].Key == f.Key {
@@ -569,7 +575,7 @@ func (v *JSONValue) sortedFields() []JSONMember {
 	return kept
 }
 
-func compareJSONKeys(a, b string) int {
+func CompareKeys(a, b string) int {
 	if len(a) != len(b) {
 		return len(a) - len(b)
 	}

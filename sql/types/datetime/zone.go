@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import (
 	"cmp"
@@ -12,17 +12,19 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
-//go:embed pgdata/zones.tsv
+//go:embed zones.tsv
 var zoneData string
 
-// zoneRules has the IANA Time Zone Database. The host's copy is never used, because nodes with different rules would
+// ZoneRules has the IANA Time Zone Database. The host's copy is never used, because nodes with different rules would
 // compute different index entries.
 //
-//go:embed pgdata/zone_rules.tsv
-var zoneRules string
+//go:embed zone_rules.tsv
+var ZoneRules string
 
 type namedZone struct {
 	name string
@@ -32,7 +34,7 @@ type namedZone struct {
 // namedZones has the zones by their names in lower case.
 var namedZones = sync.OnceValue(func() map[string]namedZone {
 	zones := map[string]namedZone{}
-	for _, r := range pgdata.Rows(zoneRules) {
+	for _, r := range pgdata.Rows(ZoneRules) {
 		for name := range strings.FieldsSeq(r[0]) {
 			load := func() (*time.Location, error) { return decodeZoneRules(name, r[1]) }
 			zones[strings.ToLower(name)] = namedZone{name, sync.OnceValues(load)}
@@ -114,19 +116,19 @@ func LeadingZoneAbbreviation(text string) (*time.Location, int) {
 // abbreviation takes precedence over a zone of the same name. For example, CET is a fixed offset here, whereas in SET
 // TIME ZONE it names the zone that observes summer time.
 func LookupZone(name string) (*time.Location, error) {
-	if location, ok := recentZones.load(name); ok {
+	if location, ok := recentZones.Load(name); ok {
 		return location, nil
 	}
 	name = strings.Clone(name) // It may be a part of a large value.
 	location, err := lookupZone(name)
 	if err == nil {
-		recentZones.store(name, location)
+		recentZones.Store(name, location)
 	}
 	return location, err
 }
 
 // recentZones caches LookupZone, which is called for each row.
-var recentZones cache[string, *time.Location]
+var recentZones limit.Cache[string, *time.Location]
 
 func lookupZone(name string) (*time.Location, error) {
 	if history := abbreviationHistory(name); history != nil {
@@ -223,7 +225,7 @@ func daysOfChange(change string) (first, last int, ok bool) {
 			first, last = first-week, first+3
 		}
 	}
-	days, _ := floorDivide(int64(seconds), 86400)
+	days, _ := FloorDivide(int64(seconds), 86400)
 	return first + int(days), last + int(days), ok && n <= 365 && (n > 0 || date[0] != 'J')
 }
 
@@ -246,7 +248,7 @@ func posixOffset(text string) (seconds int, ok bool) {
 // LocationOfOffset parses the time zone argument of make_timestamptz, which is a name or a numeric offset that is
 // positive east of Greenwich.
 func LocationOfOffset(text string) (*time.Location, error) {
-	if text != "" && isDigit(text[0]) {
+	if text != "" && ascii.IsDigit(text[0]) {
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue,
 			"invalid input syntax for type numeric time zone: \"%s\"", text).
 			WithHint("Numeric time zones must have \"-\" or \"+\" as first character.")
@@ -299,26 +301,26 @@ func ZoneAt(location *time.Location, timestamp int64) (abbreviation string, offs
 	if location == time.UTC {
 		return "UTC", 0
 	}
-	seconds, _ := floorDivide(timestamp, 1e6)
+	seconds, _ := FloorDivide(timestamp, 1e6)
 	return time.Unix(equivalentTime(location, seconds+postgresEpoch), 0).In(location).Zone()
 }
 
-// offsetAt is like ZoneAt for the offset alone.
-func offsetAt(location *time.Location, timestamp int64) int {
+// OffsetAt is like ZoneAt for the offset alone.
+func OffsetAt(location *time.Location, timestamp int64) int {
 	_, offset := ZoneAt(location, timestamp)
 	return offset
 }
 
-// offsetOfLocal returns a zone's offset at a local timestamp. For a time that a daylight saving transition skips, it
+// OffsetOfLocal returns a zone's offset at a local timestamp. For a time that a daylight saving transition skips, it
 // returns the offset before the transition, and for a time that occurs twice, the offset after it. If location stands
 // for an abbreviation whose offset has changed, such as MSK (see abbreviationHistory), it returns the offset after the
 // change in both cases.
-func offsetOfLocal(location *time.Location, local int64) int {
+func OffsetOfLocal(location *time.Location, local int64) int {
 	if location == time.UTC {
 		return 0
 	}
 	const day = 86400
-	seconds, _ := floorDivide(local, 1e6)
+	seconds, _ := FloorDivide(local, 1e6)
 	seconds = equivalentTime(location, seconds+postgresEpoch-day) + day
 	before := time.Unix(seconds-day, 0).In(location)
 	_, first := before.Zone()
@@ -342,10 +344,10 @@ func offsetOfLocal(location *time.Location, local int64) int {
 
 // ToLocal converts a finite timestamptz to the local timestamp in a zone. ToUTC is the inverse.
 func ToLocal(location *time.Location, timestamp int64) int64 {
-	return timestamp + int64(offsetAt(location, timestamp))*1e6
+	return timestamp + int64(OffsetAt(location, timestamp))*1e6
 }
 
 // ToUTC converts a finite timestamp in a zone to a timestamptz value.
 func ToUTC(location *time.Location, local int64) int64 {
-	return local - int64(offsetOfLocal(location, local))*1e6
+	return local - int64(OffsetOfLocal(location, local))*1e6
 }

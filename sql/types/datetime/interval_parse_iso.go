@@ -1,10 +1,12 @@
-package types
+package datetime
 
 import (
 	"math"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // isoPart describes the date part or the time part of an ISO 8601 duration.
@@ -32,15 +34,15 @@ var (
 
 // decodeISOInterval reads what follows the P: 1Y2M10DT2H30M, 0001-02-10T02:30:00 or 00010210T023000. Each part can have
 // its own form, trailing fields can be left out, and any number can be negative or have a fraction.
-func decodeISOInterval(s string) (IntervalValue, error) {
+func decodeISOInterval(s string) (Interval, error) {
 	if s == "" {
-		return IntervalValue{}, errBadFormat
+		return Interval{}, errBadFormat
 	}
 	var sum intervalSum
 	part := &isoDate
 	for text := range strings.SplitSeq(s, "T") {
 		if err := part.addTo(&sum, text); err != nil {
-			return IntervalValue{}, err
+			return Interval{}, err
 		}
 		part = &isoTime
 	}
@@ -55,7 +57,7 @@ func (p *isoPart) addTo(sum *intervalSum, text string) error {
 			return err
 		}
 		if first && (rest == "" || rest[0] == p.separator) {
-			if rest == "" && spanOf(strings.TrimPrefix(text, "-"), isDigit) == p.basicWidth {
+			if rest == "" && ascii.SpanOf(strings.TrimPrefix(text, "-"), ascii.IsDigit) == p.basicWidth {
 				return p.addBasic(sum, whole, fraction)
 			}
 			return p.addExtended(sum, text)

@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import (
 	"math"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ascii"
 )
 
 // fieldKind is the lexical class of a field in a date, time or interval literal.
@@ -37,11 +38,10 @@ var (
 )
 
 // datetimeError converts a sentinel error to a client error that quotes the input.
-func datetimeError(err error, t *T, text string) error {
+func datetimeError(err error, typeName, text string) error {
 	switch err {
 	case errBadFormat:
-		return pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid input syntax for type %s: \"%s\"",
-			strings.TrimSuffix(t.SQLName, " without time zone"), text)
+		return pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid input syntax for type %s: \"%s\"", typeName, text)
 	case errMonthDayOverflow:
 		return pgerror.Newf(pgerror.DatetimeFieldOverflow, "date/time field value out of range: \"%s\"", text).
 			WithHint("Perhaps you need a different \"datestyle\" setting.")
@@ -52,12 +52,9 @@ func datetimeError(err error, t *T, text string) error {
 	return err
 }
 
-func isDigit(c byte) bool { return c >= '0' && c <= '9' }
-func isAlpha(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 func isPunctuation(c byte) bool {
-	return c > ' ' && c < 0x7f && !isDigit(c) && !isAlpha(c)
+	return c > ' ' && c < 0x7f && !ascii.IsDigit(c) && !ascii.IsAlpha(c)
 }
-func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
 
 // PostgreSQL accepts no more fields than maxDatetimeFields, and none of more than maxDatetimeField bytes.
 const maxDatetimeFields, maxDatetimeField = 25, 256
@@ -69,26 +66,26 @@ func splitDatetime(text string) ([]datetimeField, error) {
 	for s != "" && len(fields) <= maxDatetimeFields {
 		n, kind := 0, numberField
 		switch c := s[0]; {
-		case isSpace(c):
+		case ascii.IsSpace(c):
 			s = s[1:]
 			continue
-		case isDigit(c):
+		case ascii.IsDigit(c):
 			n, kind = scanNumber(s)
 		case c == '.':
-			n = 1 + spanOf(s[1:], isDigit)
-		case isAlpha(c):
+			n = 1 + ascii.SpanOf(s[1:], ascii.IsDigit)
+		case ascii.IsAlpha(c):
 			n, kind = scanWord(s)
 		case c == '+' || c == '-':
 			rest := s[1:]
-			spaces := spanOf(rest, isSpace)
+			spaces := ascii.SpanOf(rest, ascii.IsSpace)
 			rest = rest[spaces:]
 			switch {
-			case rest != "" && (isDigit(rest[0])):
+			case rest != "" && (ascii.IsDigit(rest[0])):
 				kind = signedField
-				n = spanOf(rest, func(c byte) bool { return isDigit(c) || c == ':' || c == '.' || c == '-' })
-			case rest != "" && isAlpha(rest[0]):
+				n = ascii.SpanOf(rest, func(c byte) bool { return ascii.IsDigit(c) || c == ':' || c == '.' || c == '-' })
+			case rest != "" && ascii.IsAlpha(rest[0]):
 				kind = specialField
-				n = spanOf(rest, isAlpha)
+				n = ascii.SpanOf(rest, ascii.IsAlpha)
 			default:
 				return nil, errBadFormat
 			}
@@ -111,49 +108,41 @@ func splitDatetime(text string) ([]datetimeField, error) {
 	return fields, nil
 }
 
-func spanOf(s string, in func(byte) bool) int {
-	n := 0
-	for n < len(s) && in(s[n]) {
-		n++
-	}
-	return n
-}
-
 func scanNumber(s string) (int, fieldKind) {
-	n := spanOf(s, isDigit)
+	n := ascii.SpanOf(s, ascii.IsDigit)
 	if n == len(s) {
 		return n, numberField
 	}
 	switch delimiter := s[n]; delimiter {
 	case ':':
-		return n + spanOf(s[n:], func(c byte) bool { return isDigit(c) || c == ':' || c == '.' }), timeField
+		return n + ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || c == ':' || c == '.' }), timeField
 	case '-', '/', '.':
 		n++
-		if n < len(s) && isDigit(s[n]) {
+		if n < len(s) && ascii.IsDigit(s[n]) {
 			kind := dateField
 			if delimiter == '.' {
 				kind = numberField
 			}
-			n += spanOf(s[n:], isDigit)
+			n += ascii.SpanOf(s[n:], ascii.IsDigit)
 			if n < len(s) && s[n] == delimiter {
 				kind = dateField
-				n += spanOf(s[n:], func(c byte) bool { return isDigit(c) || c == delimiter })
+				n += ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || c == delimiter })
 			}
 			return n, kind
 		}
-		return n + spanOf(s[n:], func(c byte) bool { return isDigit(c) || isAlpha(c) || c == delimiter }), dateField
+		return n + ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || ascii.IsAlpha(c) || c == delimiter }), dateField
 	}
 	return n, numberField
 }
 
 func scanWord(s string) (int, fieldKind) {
-	n := spanOf(s, isAlpha)
+	n := ascii.SpanOf(s, ascii.IsAlpha)
 	if n == len(s) {
 		return n, wordField
 	}
 	c := s[n]
 	isDate := c == '-' || c == '/' || c == '.'
-	if c == '+' || isDigit(c) {
+	if c == '+' || ascii.IsDigit(c) {
 		_, known := datetimeWords[s[:n]]
 		known = known || n == 1 && strings.IndexByte("ymdhs", s[0]) >= 0 || s[:n] == "mm"
 		isDate = !known
@@ -161,7 +150,7 @@ func scanWord(s string) (int, fieldKind) {
 	if !isDate {
 		return n, wordField
 	}
-	n += spanOf(s[n:], func(c byte) bool { return isDigit(c) || isAlpha(c) || strings.IndexByte("+-/_.:", c) >= 0 })
+	n += ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || ascii.IsAlpha(c) || strings.IndexByte("+-/_.:", c) >= 0 })
 	return n, dateField
 }
 
@@ -247,7 +236,7 @@ func atoi(s string) (int, error) {
 		return 0, errBadFormat
 	}
 	for i := range len(s) {
-		if !isDigit(s[i]) {
+		if !ascii.IsDigit(s[i]) {
 			return 0, errBadFormat
 		}
 	}
@@ -263,7 +252,7 @@ func fractionMicros(s string) (int64, error) {
 	if s == "" || s == "." {
 		return 0, nil
 	}
-	if spanOf(s[1:], isDigit) != len(s)-1 {
+	if ascii.SpanOf(s[1:], ascii.IsDigit) != len(s)-1 {
 		return 0, errBadFormat
 	}
 	f, err := strconv.ParseFloat(s, 64)

@@ -1,4 +1,4 @@
-package types
+package datetime
 
 import "strconv"
 
@@ -7,7 +7,7 @@ type intervalParts struct {
 	year, month, day, hour, minute, second, micros int64
 }
 
-func partsOf(v IntervalValue) intervalParts {
+func partsOf(v Interval) intervalParts {
 	return intervalParts{
 		year: int64(v.Months / 12), month: int64(v.Months % 12), day: int64(v.Days),
 		hour: v.Micros / 3600e6, minute: v.Micros / 60e6 % 60, second: v.Micros / 1e6 % 60, micros: v.Micros % 1e6,
@@ -25,7 +25,7 @@ func absInt64(v int64) int64 {
 	return v
 }
 
-func appendInterval(b []byte, ctx *Context, v IntervalValue) []byte {
+func AppendInterval(b []byte, env Settings, v Interval) []byte {
 	switch v.Infinity() {
 	case 1:
 		return append(b, "infinity"...)
@@ -33,11 +33,7 @@ func appendInterval(b []byte, ctx *Context, v IntervalValue) []byte {
 		return append(b, "-infinity"...)
 	}
 	p := partsOf(v)
-	style := PostgresIntervals
-	if ctx != nil {
-		style = ctx.IntervalStyle
-	}
-	switch style {
+	switch env.IntervalStyle {
 	case PostgresVerboseIntervals:
 		return p.appendVerbose(b)
 	case SQLStandardIntervals:
