@@ -231,6 +231,13 @@ func (f *frame) initialize(v *variable) error {
 	switch {
 	case v.cursor != nil && f.host.Types().Version == types.Postgres15: // Later versions generate a name at OPEN.
 		return f.store(v, types.String(v.name), v.t)
+	case v.initial != nil && v.t.LiteralType().Typmod != v.t.InputType().Typmod:
+		// Unlike in an assignment, an untyped literal is a text here, and this type would read the two differently.
+		d, from, err := f.evaluate(v.initial, nil)
+		if err != nil {
+			return err
+		}
+		return f.assign(wholeTarget(v), d, from)
 	case v.initial != nil:
 		return f.assignExpression(wholeTarget(v), v.initial)
 	case v.t.Domain != 0:

@@ -34,10 +34,7 @@ type arrayParser struct {
 }
 
 func parseArray(ctx *Context, t *T, text string) (Datum, error) {
-	p := &arrayParser{elem: t.Elem.WithTypmod(-1), text: text}
-	if t.Elem.fieldsDecideInput() {
-		p.elem = t.Elem
-	}
+	p := &arrayParser{elem: t.Elem, text: text}
 	p.elements = make([]Datum, 0, 1+strings.Count(text, string(rune(p.elem.Delimiter()))))
 	bounds, explicit, err := p.header()
 	if err != nil {
@@ -406,6 +403,3 @@ func appendVector(b []byte, a *Array) []byte {
 	return b
 }
 
-// fieldsDecideInput reports whether t is a domain over an interval, whose fields decide how an element such as 5 is
-// read. Other elements are read without their modifier, and then coerced to it.
-func (t *T) fieldsDecideInput() bool { return t.Domain != 0 && t.OID == IntervalOID }

@@ -196,11 +196,11 @@ func (c *BoundCast) addGuard() {
 func makeCast(from, to *T, context CastContext) *BoundCast {
 	explicit := context == ExplicitCast
 	c := &BoundCast{From: from, To: to, Context: context, Volatility: 'i'}
-	// In the text of an array of a domain, the domain's input function applies the modifier, and does not truncate.
-	truncatesText := explicit && (to.Elem == nil || to.Elem.Domain == 0)
 	if from.OID == UnknownOID && to.OID != UnknownOID {
-		c.eval = func(ctx *Context, d Datum) (Datum, error) { return parseFor(ctx, to, d.S, truncatesText) }
+		read := to.LiteralType()
+		c.eval = func(ctx *Context, d Datum) (Datum, error) { return Parse(ctx, read, d.S) }
 		c.Volatility, _ = textVolatility(to)
+		addTypmodCoercion(c, read, to, explicit)
 		return c
 	}
 	path, entry := findPathway(from, to, context)
@@ -222,14 +222,8 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		_, output := textVolatility(from)
 		input, _ := textVolatility(to)
 		c.Volatility = max(output, input)
-		base := to.WithTypmod(-1)
-		if to.Elem != nil && to.Elem.fieldsDecideInput() {
-			base = to
-		}
-		explicit = truncatesText
-		c.eval = func(ctx *Context, d Datum) (Datum, error) {
-			return parseFor(ctx, base, from.Text(ctx, d), explicit)
-		}
+		read := to.InputType()
+		c.eval = func(ctx *Context, d Datum) (Datum, error) { return Parse(ctx, read, from.Text(ctx, d)) }
 	case arrayPathway:
 		return arrayCast(c, from, to, context)
 	case rowPathway:

@@ -15,24 +15,40 @@ import (
 
 // Parse is the input function of every type. It parses a value's text form, and coerces it to the type's modifiers as
 // an assignment does. Errors match PostgreSQL's, for example 22P02, 22003, 22007, 22008 and 22001.
-func Parse(ctx *Context, t *T, text string) (Datum, error) { return parseFor(ctx, t, text, false) }
-
-// parseFor calls the input function, through a guard if the text is long.
-func parseFor(ctx *Context, t *T, text string, explicit bool) (Datum, error) {
+func Parse(ctx *Context, t *T, text string) (Datum, error) {
 	if len(text) <= unguardedBytes || t.Category == 'S' || t.OID == UnknownOID {
-		return parseAndCoerce(ctx, t, text, explicit)
+		return parseAndCoerce(ctx, t, text)
 	}
-	parse := func(ctx *Context, a []Datum) (Datum, error) { return parseAndCoerce(ctx, t, a[0].S, explicit) }
+	parse := func(ctx *Context, a []Datum) (Datum, error) { return parseAndCoerce(ctx, t, a[0].S) }
 	d, _, err := runGuarded(ctx, &guard{costs: []Cost{inputCost(t)}}, int64(len(text)), []Datum{String(text)}, parse)
 	return d, err
 }
 
-func parseAndCoerce(ctx *Context, t *T, text string, explicit bool) (Datum, error) {
+// InputType returns the type as which a cast from text reads a value of type t, before it coerces that to t's modifier.
+// It has no modifier, because an explicit cast truncates where Parse would fail, except that a domain always applies
+// its own to the elements of an array.
+func (t *T) InputType() *T {
+	if t.Elem != nil && t.Elem.Domain != 0 {
+		return t
+	}
+	return t.WithTypmod(-1)
+}
+
+// LiteralType is InputType for an untyped literal. An interval keeps its modifier, whose last field is the unit of a
+// bare number: '1'::interval hour is an hour, whereas '1'::text::interval hour is a second, which is then truncated.
+func (t *T) LiteralType() *T {
+	if t.OID == IntervalOID {
+		return t
+	}
+	return t.InputType()
+}
+
+func parseAndCoerce(ctx *Context, t *T, text string) (Datum, error) {
 	d, err := parseBase(ctx, t, text)
 	if err != nil || t.Typmod < 0 || d.Null {
 		return d, err
 	}
-	if coerce := typmodCoercion(t, explicit); coerce != nil {
+	if coerce := typmodCoercion(t, false); coerce != nil {
 		return coerce(ctx, d)
 	}
 	return d, nil

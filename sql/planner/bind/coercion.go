@@ -82,8 +82,9 @@ func (b *binder) coerce(
 		if !b.mayCastThroughText(context) {
 			return nil, false, nil
 		}
-		if to.OID == types.IntervalOID && to.Typmod >= 0 { // Its fields apply only after the text has been read.
-			return b.coerce(castThroughText(s, types.Interval), to, context, at)
+		read := to.InputType()
+		if read.Typmod != to.Typmod {
+			return b.coerce(castThroughText(s, read.AsDomain(nil)), to, context, at)
 		}
 		result, err = b.checked(castThroughText(s, to), to)
 		return result, err == nil, err
@@ -131,17 +132,14 @@ func (b *binder) castTo(
 	case *plan.Constant:
 		if from.OID == types.UnknownOID {
 			read := to
-			ofDomain := to.Elem != nil && to.Elem.Domain != 0 && to.Elem.OID == types.IntervalOID
-			if isStoredAssignment && (to.OID == types.IntervalOID || ofDomain) {
-				// The fields of an interval decide how it is read: '1' is an hour in a column of interval hour.
-				k, err := b.literal(x, to, types.ExplicitCast, at)
-				return k, err == nil, err
-			}
 			if isStoredAssignment {
 				// When an expression is bound to be stored, parse the literal without the type modifier. For example,
 				// DEFAULT '0' of a numeric(5, 2) column is stored in the catalog as '0', and becomes 0.00 only when a
 				// row is inserted.
-				read = to.WithTypmod(-1)
+				read = to.LiteralType()
+				if read.Typmod >= 0 {
+					context = types.ExplicitCast // The constant must show the modifier with which it was read.
+				}
 			}
 			k, err := b.literal(x, read, context, at)
 			if err != nil || sameType(read, to) {

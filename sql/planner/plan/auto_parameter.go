@@ -30,13 +30,9 @@ func (o *AutoParameter) Value(c *types.Context, d types.Datum) (types.Datum, err
 
 // NewAutoParameter returns the steps that convert an untyped literal to the type in the parameter to. For varchar(10),
 // for example, Read parses the string as varchar, and Fit then enforces the length. The steps are separate because only
-// errors from parsing have a position. An interval is parsed with its modifier in one step, because a modifier such as
-// YEAR determines how the string is read. So is an array of a domain, whose input function applies the modifier.
+// errors from parsing have a position.
 func NewAutoParameter(to *types.T, context types.CastContext) (o AutoParameter) {
-	base := to
-	if to.OID != types.IntervalOID && (to.Elem == nil || to.Elem.Domain == 0) {
-		base = to.WithTypmod(-1)
-	}
+	base := to.LiteralType()
 	o.Read, _ = types.FindCast(types.Unknown, base, context)
 	if base.Typmod != to.Typmod {
 		o.Fit, _ = types.FindCast(base, to, context)
