@@ -20,7 +20,7 @@ var rewoundFields = map[sessionPart]string{
 	constraintPart{}:   "tx.deferred",
 	notificationPart{}: "notifications",
 	largeObjectPart{}:  "tx.largeObjects",
-	settingsPart{}: `settings types.SettingsVersion types.Location datetime.DateStyle datetime.DateOrder datetime.IntervalStyle
+	settingsPart{}: `settings types.SettingsVersion types.Location types.DateStyle types.DateOrder types.IntervalStyle
 		types.ExtraFloatDigits types.ByteaEscape types.ClientEncoding types.Version`,
 	heldCursorPart{}: "portals",
 	preparedPart{}:   "prepared",

@@ -34,8 +34,10 @@
 //	casts.go, common_type.go         casts, and the common type of UNION and CASE
 //	compare.go, hash.go              ordering and hashing, with collation.go
 //	guard*.go, memory*.go            limits on the memory and time of a call
+//	extension.go, base_type.go       what the extensions in sql/extension declare
 //	session.go                       the interface through which functions reach the session
 //
-// The remaining files each implement one type or group of types, and are named after it. The tests compare with
-// testdata/expected.tsv, which holds PostgreSQL 17's results for about 19,000 expressions.
+// The remaining files each implement one type or group of types, and are named after it. Logic that needs
+// no Datum is in packages below this one, such as datetime and json. The tests compare with testdata/expected.tsv,
+// which holds PostgreSQL 17's results for about 19,000 expressions.
 package types

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/sql/types/decimal"
+	"github.com/cairndb/cairn/sql/types/json"
 )
 
 // The hash constants, from wyhash.
@@ -130,4 +131,21 @@ func hashNumeric(h uint64, d *apd.Decimal) uint64 {
 		c = c*0x100000001b3 ^ uint64(digit)
 	}
 	return mixHash(mixHash(h, c), uint64(exponent)<<1|bit(d.Negative))
+}
+
+// hashJSON hashes numbers by value, and everything else by its text.
+func hashJSON(h uint64, text string) uint64 {
+	for text != "" {
+		if c := text[0]; c != '"' && json.Structure[c] || c == ' ' {
+			h, text = mixHash(h, uint64(c)), text[1:]
+			continue
+		}
+		rest := json.Skip(text)
+		scalar := text[:len(text)-len(rest)]
+		if json.IsNumber(scalar) {
+			scalar = json.WithoutTrailingZeros(scalar)
+		}
+		h, text = hashString(h, scalar), rest
+	}
+	return h
 }

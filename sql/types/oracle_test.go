@@ -33,7 +33,8 @@ func oracleContext(t *testing.T) *Context {
 func oracleType(name string) (*T, error) {
 	fields := map[string]int32{
 		"day": datetime.IntervalDay, "hour to minute": datetime.IntervalHour | datetime.IntervalMinute,
-		"year to month": datetime.IntervalYear | datetime.IntervalMonth, "minute to second": datetime.IntervalMinute | datetime.IntervalSecond,
+		"year to month": datetime.IntervalYear | datetime.IntervalMonth,
+"minute to second": datetime.IntervalMinute | datetime.IntervalSecond,
 		"year": datetime.IntervalYear, "hour": datetime.IntervalHour,
 	}
 	if rest, ok := strings.CutPrefix(name, "interval "); ok {
@@ -146,9 +147,12 @@ func withSetting(ctx Context, setting string) (Context, error) {
 	case "datestyle":
 		style, order, _ := strings.Cut(value, ",")
 		ctx.DateStyle = map[string]datetime.DateStyle{
-			"ISO": datetime.ISODates, "Postgres": datetime.PostgresDates, "SQL": datetime.SQLDates, "German": datetime.GermanDates,
+			"ISO": datetime.ISODates, "Postgres": datetime.PostgresDates, "SQL": datetime.SQLDates,
+"German": datetime.GermanDates,
 		}[style]
-		ctx.DateOrder = map[string]datetime.DateOrder{"MDY": datetime.MonthDayYear, "DMY": datetime.DayMonthYear, "YMD": datetime.YearMonthDay}[order]
+		ctx.DateOrder = map[string]datetime.DateOrder{
+"MDY": datetime.MonthDayYear, "DMY": datetime.DayMonthYear, "YMD": datetime.YearMonthDay,
+}[order]
 	case "intervalstyle":
 		ctx.IntervalStyle = map[string]datetime.IntervalStyle{
 			"postgres": datetime.PostgresIntervals, "postgres_verbose": datetime.PostgresVerboseIntervals,

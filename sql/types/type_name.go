@@ -166,7 +166,7 @@ func typmodText(t *T) string {
 	case TimeOID, TimeTZOID, TimestampOID, TimestampTZOID, BitOID, VarbitOID:
 		return "(" + strconv.Itoa(int(typmod)) + ")"
 	case IntervalOID:
-		return intervalFieldsText(typmod)
+		return datetime.FieldsText(typmod)
 	}
 	if t.Base != nil && t.Base.Modifier != nil {
 		return t.Base.Modifier.Output(typmod)
@@ -174,30 +174,7 @@ func typmodText(t *T) string {
 	return ""
 }
 
-// intervalFields has the words that follow "interval" for each restricted field mask.
-var intervalFields = map[int32]string{
-	datetime.IntervalYear:                          " year",
-	datetime.IntervalMonth:                         " month",
-	datetime.IntervalDay:                           " day",
-	datetime.IntervalHour:                          " hour",
-	datetime.IntervalMinute:                        " minute",
-	datetime.IntervalSecond:                        " second",
-	datetime.IntervalYear | datetime.IntervalMonth: " year to month",
-	datetime.IntervalDay | datetime.IntervalHour:   " day to hour",
-	datetime.IntervalDay | datetime.IntervalHour | datetime.IntervalMinute:                           " day to minute",
-	datetime.IntervalDay | datetime.IntervalHour | datetime.IntervalMinute | datetime.IntervalSecond: " day to second",
-	datetime.IntervalHour | datetime.IntervalMinute:                                                  " hour to minute",
-	datetime.IntervalHour | datetime.IntervalMinute | datetime.IntervalSecond:                        " hour to second",
-	datetime.IntervalMinute | datetime.IntervalSecond:                                                " minute to second",
-}
 
-func intervalFieldsText(typmod int32) string {
-	text := intervalFields[typmod>>16&datetime.IntervalFullRange]
-	if precision := typmod & 0xffff; precision != datetime.IntervalFullPrecision {
-		text += "(" + strconv.Itoa(int(precision)) + ")"
-	}
-	return text
-}
 
 // typmodCoercion returns the function that coerces a value to t's modifier, or nil if none is needed. Explicit casts
 // truncate strings silently.
@@ -317,7 +294,7 @@ func ParseTypeName(text string) (*T, error) {
 	}
 	if len(names) == 1 && !quoted {
 		words := strings.Join(strings.Fields(names[0]), " ")
-		for mask, fields := range intervalFields {
+		for mask, fields := range datetime.IntervalFields {
 			if words == "interval"+fields && (modifiers == nil || mask&datetime.IntervalSecond != 0) {
 				return FromName([]string{"interval"}, append([]string{strconv.Itoa(int(mask))}, modifiers...), depth)
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -25,7 +26,7 @@ func init() {
 	feature.Function{
 		OID: 9183, Name: "cron_check", Parameters: "schedule text", Required: 1, RetrySafe: true, Result: types.Void,
 		Call: func(_ context.Context, _ feature.Session, a *feature.Arguments) (types.Datum, error) {
-			_, err := parseSchedule(a.Get("schedule").S)
+			_, err := cron.Parse(a.Get("schedule").S)
 			return types.Datum{}, err
 		},
 	}.Register()

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/txn"
 )
@@ -41,12 +42,12 @@ func (p *position) follows(text string, now time.Time) bool {
 	if p.Schedule != text || p.Due.Sub(now) < time.Minute {
 		return p.Schedule == text
 	}
-	s, invalid := parseSchedule(text)
+	s, invalid := cron.Parse(text)
 	_, zone, err := settings.LoadZone(p.Zone)
 	if invalid != nil || err != nil {
 		return true
 	}
-	afterNext := s.next(s.next(now, zone), zone)
+	afterNext := s.Next(s.Next(now, zone), zone)
 	return afterNext.IsZero() || !p.Due.After(afterNext)
 }
 
@@ -138,4 +139,19 @@ func deleteOrphans(ctx context.Context, x *catalog.Transaction) error {
 		}
 	}
 	return err
+}
+
+// maxBacklog is how late a scheduled time can be and still get a run of its own.
+const maxBacklog = 10 * time.Minute
+
+// following returns the time of the run after the one that was due at one time and begins now. That run also stands
+// for the later times that are more than maxBacklog old. As in pg_cron, an interval has no backlog at all.
+func following(s cron.Schedule, due, now time.Time, zone *time.Location) time.Time {
+	if s.Every > 0 {
+		return s.Next(now, zone)
+	}
+	if now.Sub(due) > maxBacklog {
+		due = now.Add(-maxBacklog)
+	}
+	return s.Next(due, zone)
 }

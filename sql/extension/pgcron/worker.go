@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/settings"
@@ -171,7 +172,7 @@ func (l *ledger) beginRun(ctx context.Context, text string) error {
 		return err
 	}
 	p.setSchedule(text, now)
-	s, invalid := parseSchedule(text)
+	s, invalid := cron.Parse(text)
 	switch {
 	case p.Zone == zoneName:
 	case invalid != nil: // The row was written without cron.schedule. Its history shows why the job never runs.
@@ -181,15 +182,15 @@ func (l *ledger) beginRun(ctx context.Context, text string) error {
 		}
 		return l.endRun(ctx, "failed", describe(invalid))
 	case p.Zone == "":
-		p.Due = s.next(p.Since, zone)
+		p.Due = s.Next(p.Since, zone)
 	case !p.isDue(now):
-		p.Due = s.next(now, zone)
+		p.Due = s.Next(now, zone)
 	}
 	p.Zone = zoneName
 	if !p.isDue(now) {
 		return nil
 	}
-	p.Due = s.following(p.Due, now, zone)
+	p.Due = following(s, p.Due, now, zone)
 	return l.createRun(ctx)
 }
 

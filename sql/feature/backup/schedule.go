@@ -5,10 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
-
-	"github.com/robfig/cron/v3"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -17,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature/backup/archive"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -110,19 +108,16 @@ func scheduleProtector(name string) string { return "backup schedule " + name }
 
 // next returns the time of the first run after now.
 func (c *Schedule) next(now time.Time) (time.Time, error) {
-	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid recurrence %q", c.Recurrence).
-		WithHint("Use a cron expression in UTC, such as '30 2 * * *', or @hourly, @daily, @weekly or '@every 15m'.")
-	if strings.HasPrefix(c.Recurrence, "@every -") {
-		return now, invalid
-	}
-	recurrence, err := cron.ParseStandard("TZ=UTC " + c.Recurrence)
+	recurrence, err := cron.ParseRecurrence(c.Recurrence)
 	if err != nil {
-		return now, invalid.WithDetail("%v", err)
+		return now, err
 	}
-	if next := recurrence.Next(now); !next.IsZero() {
-		return next, nil
+	next := recurrence.Next(now, time.UTC)
+	if next.IsZero() {
+		return now, pgerror.Newf(pgerror.InvalidParameterValue, "invalid recurrence %q", c.Recurrence).
+			WithDetail("It never occurs.")
 	}
-	return now, invalid.WithDetail("It never occurs.")
+	return next, nil
 }
 
 // lockSchedule returns the schedule with a name, or nil.

@@ -449,7 +449,7 @@ func Zone(name string) (*time.Location, bool) {
 		return time.UTC, true
 	}
 	if strings.IndexAny(name, "+-0123456789") == 0 {
-		// Reject a malformed offset here, because datetime.LoadLocation would accept it as a POSIX zone, in which the sign
+		// Reject a malformed offset here, because LoadLocation would accept it as a POSIX zone, in which the sign
 		// is reversed.
 		return nil, false
 	}
@@ -463,7 +463,8 @@ func convertZone(c *call) types.Datum {
 	if !known || !alsoKnown {
 		return types.DNull
 	}
-	return c.temporalResult(datetime.TimeOf(datetime.ToLocal(to, datetime.ToUTC(from, datetime.TimestampOf(c.datetime(0))))))
+	instant := datetime.ToUTC(from, datetime.TimestampOf(c.datetime(0)))
+	return c.temporalResult(datetime.TimeOf(datetime.ToLocal(to, instant)))
 }
 
 // lastUnixTime is the largest Unix time that MySQL supports, around the end of the year 3000.

@@ -1,3 +1,4 @@
+// Package checked has the arithmetic of int64 that detects an overflow.
 package checked
 
 import (
@@ -5,16 +6,19 @@ import (
 	"math/bits"
 )
 
+// Add returns a + b, and whether that is in range.
 func Add(a, b int64) (int64, bool) {
 	c := a + b
 	return c, (c > a) == (b > 0)
 }
 
+// Subtract returns a - b, and whether that is in range.
 func Subtract(a, b int64) (int64, bool) {
 	c := a - b
 	return c, (c < a) == (b > 0)
 }
 
+// Multiply returns a * b, and whether that is in range.
 func Multiply(a, b int64) (int64, bool) {
 	if a == 0 || b == 0 {
 		return 0, true
@@ -30,6 +34,7 @@ func Multiply(a, b int64) (int64, bool) {
 	return int64(lo), lo <= math.MaxInt64
 }
 
+// Magnitude returns the absolute value of v, which cannot overflow.
 func Magnitude(v int64) uint64 {
 	if v < 0 {
 		return uint64(-v)

@@ -42,6 +42,8 @@ func AddInterval(timestamp int64, v Interval) (int64, error) {
 	return CheckedTimestamp(0, timestamp, v.Micros)
 }
 
+// CheckedTimestamp returns the timestamp that is the sum of some days and two numbers of microseconds. The error is
+// 22008 if it is out of range.
 func CheckedTimestamp(days, micros, more int64) (int64, error) {
 	t, ok := checked.Multiply(days, MicrosPerDay)
 	if ok {
@@ -158,6 +160,8 @@ func CompareIntervals(a, b Interval) int {
 	return cmp.Compare(microsA, microsB)
 }
 
+// IntervalSpan returns the length by which intervals are compared, in which a month has 30 days. micros is less than a
+// day, and not negative.
 func IntervalSpan(v Interval) (days, micros int64) {
 	days, micros = FloorDivide(v.Micros, MicrosPerDay)
 	return days + int64(v.Months)*30 + int64(v.Days), micros
@@ -174,6 +178,7 @@ func DateToTimestamp(days int64) (int64, error) {
 	return days * MicrosPerDay, nil
 }
 
+// TimestampToDate returns the day of a timestamp.
 func TimestampToDate(v int64) int64 {
 	if IsInfinite(v) {
 		return v
@@ -182,6 +187,7 @@ func TimestampToDate(v int64) int64 {
 	return days
 }
 
+// TimeOfDay reduces microseconds to a time, modulo one day.
 func TimeOfDay(micros int64) int64 {
 	_, rest := FloorDivide(micros, MicrosPerDay)
 	return rest
@@ -203,6 +209,7 @@ func AddIntervalTZ(zone *time.Location, timestamp int64, v Interval) (int64, err
 	return CheckedTimestamp(0, timestamp, v.Micros)
 }
 
+// DateToTimestampTZ returns the beginning of a day in a zone, or error 22008.
 func DateToTimestampTZ(zone *time.Location, days int64) (int64, error) {
 	v, err := DateToTimestamp(days)
 	if err != nil || IsInfinite(v) {
@@ -211,6 +218,7 @@ func DateToTimestampTZ(zone *time.Location, days int64) (int64, error) {
 	return TimestampToTZ(zone, v)
 }
 
+// TimestampToTZ interprets a timestamp as a local time of a zone. The error is 22008.
 func TimestampToTZ(zone *time.Location, v int64) (int64, error) {
 	if IsInfinite(v) {
 		return v, nil
@@ -222,6 +230,7 @@ func TimestampToTZ(zone *time.Location, v int64) (int64, error) {
 	return v, nil
 }
 
+// TimestampFromTZ returns the local time of a timestamptz in a zone.
 func TimestampFromTZ(zone *time.Location, v int64) int64 {
 	if IsInfinite(v) {
 		return v

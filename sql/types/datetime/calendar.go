@@ -24,6 +24,7 @@ func TimeOf(timestamp int64) time.Time {
 	return time.Unix(seconds+postgresEpoch, micros*1000).UTC()
 }
 
+// FloorDivide divides by a positive b, so that the remainder is not negative.
 func FloorDivide(a, b int64) (quotient, remainder int64) {
 	quotient, remainder = a/b, a%b
 	if remainder < 0 {
@@ -46,6 +47,7 @@ const (
 	EndDate      int64 = 2145031949          // 5874898-01-01
 )
 
+// IsInfinite reports whether a date or a timestamp is infinite.
 func IsInfinite(v int64) bool { return v == Infinity || v == NegativeInfinity }
 
 // DaysOf returns the number of days from 2000-01-01 to a date. Year 0 is 1 BC. The algorithm is from Howard Hinnant,
@@ -93,10 +95,12 @@ func daysInMonth(year, month int) int {
 	return 31
 }
 
+// TimestampOutOfRange returns error 22008.
 func TimestampOutOfRange() *pgerror.Error {
 	return pgerror.New(pgerror.DatetimeFieldOverflow, "timestamp out of range")
 }
 
+// ValidTimestamp reports whether v is a finite timestamp within the range of the type.
 func ValidTimestamp(v int64) bool { return v >= minTimestamp && v < endTimestamp }
 
 // RoundMicros rounds microseconds to a number of fractional digits of a second, half away from zero.
@@ -137,6 +141,7 @@ func appendInfinity(b []byte, v int64) []byte {
 	return append(b, "infinity"...)
 }
 
+// AppendDate appends the text form of a date.
 func AppendDate(b []byte, env Settings, days int64) []byte {
 	if IsInfinite(days) {
 		return appendInfinity(b, days)
@@ -213,6 +218,7 @@ func appendOffset(b []byte, offset int) []byte {
 // Comparing the integers therefore gives PostgreSQL's order.
 const zoneBits = 18
 
+// PackTimeTZ returns the timetz for a time of day in microseconds and an offset in seconds east of UTC.
 func PackTimeTZ(micros int64, offsetEast int) int64 {
 	west := int64(-offsetEast)
 	return (micros+west*1e6)<<zoneBits | (west + 1<<(zoneBits-1))
@@ -224,15 +230,18 @@ func UnpackTimeTZ(v int64) (micros int64, offsetEast int) {
 	return v>>zoneBits - west*1e6, int(-west)
 }
 
+// AppendTimeTZ appends the text form of a timetz.
 func AppendTimeTZ(b []byte, v int64) []byte {
 	micros, offset := UnpackTimeTZ(v)
 	return appendOffset(AppendTime(b, micros), offset)
 }
 
+// AppendTimestamp appends the text form of a timestamp.
 func AppendTimestamp(b []byte, env Settings, v int64) []byte {
 	return appendLocalTimestamp(b, env, v, 0, nil)
 }
 
+// AppendTimestampTZ appends the text form of a timestamptz, in the settings' time zone.
 func AppendTimestampTZ(b []byte, env Settings, v int64) []byte {
 	if IsInfinite(v) {
 		return appendInfinity(b, v)

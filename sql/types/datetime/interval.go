@@ -60,3 +60,30 @@ const (
 	IntervalMinute        = 1 << 11
 	IntervalSecond        = 1 << 12
 )
+
+// IntervalFields has the words that follow "interval" for each restricted field mask.
+var IntervalFields = map[int32]string{
+	IntervalYear:                          " year",
+	IntervalMonth:                         " month",
+	IntervalDay:                           " day",
+	IntervalHour:                          " hour",
+	IntervalMinute:                        " minute",
+	IntervalSecond:                        " second",
+	IntervalYear | IntervalMonth: " year to month",
+	IntervalDay | IntervalHour:   " day to hour",
+	IntervalDay | IntervalHour | IntervalMinute:                           " day to minute",
+	IntervalDay | IntervalHour | IntervalMinute | IntervalSecond: " day to second",
+	IntervalHour | IntervalMinute:                                                  " hour to minute",
+	IntervalHour | IntervalMinute | IntervalSecond:                        " hour to second",
+	IntervalMinute | IntervalSecond:                                                " minute to second",
+}
+
+// FieldsText returns what follows the word "interval" in the name of a type with a modifier.
+func FieldsText(typmod int32) string {
+	text := IntervalFields[typmod>>16&IntervalFullRange]
+	if precision := typmod & 0xffff; precision != IntervalFullPrecision {
+		text += "(" + strconv.Itoa(int(precision)) + ")"
+	}
+	return text
+}
+

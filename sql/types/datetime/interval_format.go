@@ -25,6 +25,7 @@ func absInt64(v int64) int64 {
 	return v
 }
 
+// AppendInterval appends the text form of an interval.
 func AppendInterval(b []byte, env Settings, v Interval) []byte {
 	switch v.Infinity() {
 	case 1:

@@ -136,6 +136,8 @@ func (s *intervalSum) value() (Interval, error) {
 	return Interval{Months: int32(s.months), Days: int32(s.days), Micros: s.micros}, nil
 }
 
+// ParseInterval reads an interval. The fields in typmod, which may be -1, decide the unit of a bare number, but the
+// result is not truncated to them. The error is 22007 or 22015.
 func ParseInterval(env Settings, text string, typmod int32) (Interval, error) {
 	switch strings.ToLower(ascii.TrimSpace(text)) {
 	case "infinity", "+infinity":
@@ -326,7 +328,8 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 		return monthUnit, nil
 	}
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
-	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) || ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
+	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) ||
+ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
 		whole == "" && fractionDigits == "" {
 		return 0, errBadFormat
 	}

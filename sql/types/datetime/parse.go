@@ -111,7 +111,9 @@ func (d *datetimeDecoder) dateField(text string, first bool) error {
 		}
 		return d.zoneField(text[n:])
 	}
-	if d.have&(haveMonth|haveDay) == haveMonth|haveDay || d.timeMark || d.onlyTime && !(first && ascii.IsDigit(text[0])) {
+	hasMonthAndDay := d.have&(haveMonth|haveDay) == haveMonth|haveDay
+	leadsWithDigit := first && ascii.IsDigit(text[0])
+	if hasMonthAndDay || d.timeMark || (d.onlyTime && !leadsWithDigit) {
 		if ascii.IsDigit(text[0]) || d.timeMark {
 			d.timeMark = false
 			sign := strings.IndexByte(text, '-')
@@ -485,6 +487,7 @@ func (d *datetimeDecoder) local() int64 {
 // yearFits reports whether the year is small enough for timestamp arithmetic not to overflow.
 func (d *datetimeDecoder) yearFits() bool { return d.year > -4800 && d.year < 294300 }
 
+// ParseDate reads a date. The error is 22007, 22008 or 22009, or 22023 for an unknown time zone.
 func ParseDate(env Settings, text string) (int64, error) {
 	if days, ok := plainDate(text); ok {
 		return days, nil
@@ -556,10 +559,12 @@ func plainDate(s string) (int64, bool) {
 	return DaysOf(year, month, day), true
 }
 
+// ParseTimestamp reads a timestamp. The error is 22007, 22008 or 22009, or 22023 for an unknown time zone.
 func ParseTimestamp(env Settings, text string) (int64, error) {
 	return parseTimestampOfType(env, "timestamp", text)
 }
 
+// ParseTimestampTZ reads a timestamptz. The error is 22007, 22008 or 22009, or 22023 for an unknown time zone.
 func ParseTimestampTZ(env Settings, text string) (int64, error) {
 	return parseTimestampOfType(env, timestampTZName, text)
 }
@@ -607,6 +612,7 @@ func parseTimestampOfType(env Settings, typeName, text string) (int64, error) {
 	return v, nil
 }
 
+// ParseTime reads a time. The error is 22007, 22008 or 22009, or 22023 for an unknown time zone.
 func ParseTime(env Settings, text string) (int64, error) {
 	d, err := decodeDatetime(env, text, true)
 	if err == nil && d.have&haveTime == 0 {
@@ -624,6 +630,7 @@ func ParseTime(env Settings, text string) (int64, error) {
 	return d.timeOfDay(), nil
 }
 
+// ParseTimeTZ reads a timetz. The error is 22007, 22008 or 22009, or 22023 for an unknown time zone.
 func ParseTimeTZ(env Settings, text string) (int64, error) {
 	d, err := decodeDatetime(env, text, true)
 	if err == nil && d.have&haveTime == 0 {

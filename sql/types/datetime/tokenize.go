@@ -82,7 +82,9 @@ func splitDatetime(text string) ([]datetimeField, error) {
 			switch {
 			case rest != "" && (ascii.IsDigit(rest[0])):
 				kind = signedField
-				n = ascii.SpanOf(rest, func(c byte) bool { return ascii.IsDigit(c) || c == ':' || c == '.' || c == '-' })
+				n = ascii.SpanOf(rest, func(c byte) bool {
+return ascii.IsDigit(c) || c == ':' || c == '.' || c == '-'
+})
 			case rest != "" && ascii.IsAlpha(rest[0]):
 				kind = specialField
 				n = ascii.SpanOf(rest, ascii.IsAlpha)
@@ -130,7 +132,7 @@ func scanNumber(s string) (int, fieldKind) {
 			}
 			return n, kind
 		}
-		return n + ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || ascii.IsAlpha(c) || c == delimiter }), dateField
+		return n + ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsAlphanumeric(c) || c == delimiter }), dateField
 	}
 	return n, numberField
 }
@@ -150,7 +152,9 @@ func scanWord(s string) (int, fieldKind) {
 	if !isDate {
 		return n, wordField
 	}
-	n += ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsDigit(c) || ascii.IsAlpha(c) || strings.IndexByte("+-/_.:", c) >= 0 })
+	n += ascii.SpanOf(s[n:], func(c byte) bool {
+return ascii.IsAlphanumeric(c) || strings.IndexByte("+-/_.:", c) >= 0
+})
 	return n, dateField
 }
 

@@ -1,3 +1,6 @@
+// Package decimal reads, prints, compares and rounds the values of the type numeric, such as the numbers of jsonb.
+// A value is an *apd.Decimal whose negated exponent is its display scale, or NaN or an infinity. Functions that return
+// a value do not modify their arguments. The operators are in sql/types.
 package decimal
 
 import (
@@ -24,6 +27,7 @@ const (
 	MaxIntegral     = 131072 // digits before the point
 )
 
+// Overflow returns error 22003 for a value beyond the limits of the type.
 func Overflow() *pgerror.Error {
 	return pgerror.New(pgerror.NumericValueOutOfRange, "value overflows numeric format")
 }
@@ -70,6 +74,8 @@ func FromText(s string) (*apd.Decimal, error) {
 	return d, nil
 }
 
+// SetCoefficient sets the coefficient of d to the digits before and after a point. The error is 22P02 if there are
+// other characters.
 func SetCoefficient(d *apd.Decimal, whole, fraction string) error {
 	if len(whole)+len(fraction) <= 18 {
 		v := int64(0)
@@ -109,12 +115,14 @@ func PowerOfTen(n int64) *apd.BigInt {
 	return p.Exp(p, new(apd.BigInt).SetInt64(n), nil)
 }
 
+// ScaleUp multiplies c by 10 to the power of n, if n is positive.
 func ScaleUp(c *apd.BigInt, n int64) {
 	if n > 0 {
 		c.Mul(c, PowerOfTen(n))
 	}
 }
 
+// AppendText appends the text form of d, which has no exponent.
 func AppendText(b []byte, d *apd.Decimal) []byte {
 	switch d.Form {
 	case apd.NaN, apd.NaNSignaling:
@@ -162,6 +170,7 @@ func AppendText(b []byte, d *apd.Decimal) []byte {
 	return b
 }
 
+// ScaleOf returns the number of digits after the point.
 func ScaleOf(d *apd.Decimal) int64 { return int64(-d.Exponent) }
 
 // Rescale returns d with the given scale, rounded half away from zero.
@@ -227,6 +236,7 @@ func Compare(a, b *apd.Decimal) int {
 	return signA * compareMagnitude(a, b)
 }
 
+// Rank orders the classes of values: -Infinity, finite values (0), Infinity and NaN.
 func Rank(d *apd.Decimal) int {
 	switch {
 	case d.Form == apd.Finite:
@@ -239,6 +249,7 @@ func Rank(d *apd.Decimal) int {
 	return 1
 }
 
+// SignOf returns -1, 0 or 1.
 func SignOf(d *apd.Decimal) int {
 	switch {
 	case d.Coeff.Sign() == 0:
@@ -279,6 +290,7 @@ func compareMagnitude(a, b *apd.Decimal) int {
 	return scaled.Cmp(&b.Coeff)
 }
 
+// Uint64Powers has the powers of ten that fit in a uint64.
 var Uint64Powers = func() (table [20]uint64) {
 	table[0] = 1
 	for i := 1; i < len(table); i++ {

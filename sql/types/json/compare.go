@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
-// jsonb values are compared and hashed directly on their stored text (the normal form), in linear time and without
-// building a tree. Sorts and joins call this code without a guard (see guard.go), so nothing would account for a tree's
-// memory or interrupt a slow comparison.
+// jsonb values are compared directly on their stored text (the normal form), in linear time and without
+// building a tree. Sorts and joins call this code without a guard (see sql/types/guard.go), so nothing would
+// account for a tree's memory or interrupt a slow comparison.
 
 // KindOf returns the kind of the value that a valid text begins with.
 func KindOf(text string) Kind {
@@ -122,6 +122,7 @@ func compareNumbers(a, b string) int {
 	return cmp.Or(len(wholeA)-len(wholeB), strings.Compare(WithoutTrailingZeros(a), WithoutTrailingZeros(b)))
 }
 
+// WithoutTrailingZeros returns the one spelling of all equal numbers in normal form.
 func WithoutTrailingZeros(number string) string {
 	if !strings.Contains(number, ".") {
 		return number

@@ -129,8 +129,10 @@ func (v *Value) Field(key string) *Value {
 	return nil
 }
 
+// IsScalar reports whether v is neither an array nor an object.
 func (v *Value) IsScalar() bool { return v.Kind < Array }
 
+// Concatenate implements the operator || of jsonb.
 func Concatenate(v, w *Value) *Value {
 	if v.Kind == Object && w.Kind == Object {
 		return &Value{Kind: Object, Fields: slices.Concat(v.Fields, w.Fields)}

@@ -124,7 +124,7 @@ func (p *parser) tokenEnd() int {
 	if c >= utf8.RuneSelf || ascii.IsAlpha(c) || ascii.IsDigit(c) || c == '_' || c == '-' {
 		n := p.at
 		for n < len(p.text) &&
-			(p.text[n] >= utf8.RuneSelf || ascii.IsAlpha(p.text[n]) || ascii.IsDigit(p.text[n]) || p.text[n] == '_' || n == p.at) {
+			(p.text[n] >= utf8.RuneSelf || ascii.IsAlphanumeric(p.text[n]) || p.text[n] == '_' || n == p.at) {
 			n++
 		}
 		return n
@@ -575,6 +575,7 @@ func (v *Value) sortedFields() []Member {
 	return kept
 }
 
+// CompareKeys orders the keys of an object as jsonb does: by length, and then by bytes.
 func CompareKeys(a, b string) int {
 	if len(a) != len(b) {
 		return len(a) - len(b)

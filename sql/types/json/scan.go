@@ -10,6 +10,7 @@ import (
 
 // Operators that extract one part of a stored JSON value scan its text, without building a tree.
 
+// Structure marks the bytes that delimit values.
 var Structure = [256]bool{'"': true, '{': true, '[': true, '}': true, ']': true, ',': true, ':': true}
 
 // Skip returns the text after the first value of a valid JSON text.
@@ -247,8 +248,10 @@ func Contains(limiter limit.Limiter, s, part string) bool {
 	return true
 }
 
+// IsNumber reports whether the text of a value is that of a number.
 func IsNumber(s string) bool { return s[0] == '-' || ascii.IsDigit(s[0]) }
 
+// HasElement reports whether an element of a jsonb array contains part. See Contains.
 func HasElement(limiter limit.Limiter, array, part string) bool {
 	for value, rest := Next(array); value != "" && limiter.Interrupted() == nil; value, rest = Next(rest) {
 		if Contains(limiter, value, part) {

@@ -1,4 +1,4 @@
-package pgcron
+package cron
 
 import (
 	"strings"
@@ -32,32 +32,13 @@ func TestScheduledTimes(t *testing.T) {
 		"30 2 * * *":         "2024-10-26T02:30+02 2024-10-27T02:30+02 2024-10-28T02:30+01",
 		"30 * * * *":         "2024-10-27T01:30+02 2024-10-27T02:30+02 2024-10-27T02:30+01 2024-10-27T03:30+01",
 	} {
-		s, err := parseSchedule(text)
+		s, err := Parse(text)
 		times := strings.Fields(list)
 		for i, want := range times[1:] {
-			got := s.next(at(t, times[i]), zone)
+			got := s.Next(at(t, times[i]), zone)
 			if err != nil || !got.Equal(at(t, want)) {
 				t.Errorf("%q after %s: %s, %v; want %s", text, times[i], got.In(zone), err, want)
 			}
-		}
-	}
-}
-
-func TestLateRuns(t *testing.T) {
-	due := at(t, "2024-01-01T00:00Z")
-	for _, c := range []struct {
-		schedule   string
-		late, next time.Duration
-	}{
-		{"* * * * *", 5 * time.Minute, time.Minute},
-		{"* * * * *", time.Hour, 51 * time.Minute},
-		{"5 seconds", 300 * time.Millisecond, 5 * time.Second},
-		{"5 seconds", time.Minute, 65 * time.Second},
-	} {
-		s, err := parseSchedule(c.schedule)
-		got := s.following(due, due.Add(c.late), time.UTC).Sub(due)
-		if err != nil || got != c.next {
-			t.Errorf("%+v: %s, %v", c, got, err)
 		}
 	}
 }
@@ -66,7 +47,26 @@ func TestInvalidSchedules(t *testing.T) {
 	const all = "|* * * *|* * * * * *|60 * * * *|*/0 * * * *|1/5 * * * *|5-1 * * * *|1, * * * *|* * 0 * *|* $ * * *|" +
 		"* * * * 8|* * * sun *|0 seconds|60 seconds|1 minute|@often|@reboot"
 	for text := range strings.SplitSeq(all, "|") {
-		if _, err := parseSchedule(text); err == nil {
+		if _, err := Parse(text); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
+}
+
+// TestRecurrences has the forms that Parse rejects or reads differently. Stored schedules of backups can have them.
+func TestRecurrences(t *testing.T) {
+	start := at(t, "2024-01-01T00:00Z") // a Monday
+	for text, want := range map[string]time.Duration{
+		"@every 1h30m": 90 * time.Minute, "@every 1ms": time.Second, "@hourly": time.Hour, "0 3 ? * ?": 3 * time.Hour,
+		"5/20 * * * *": 5 * time.Minute, "*/90 * * * *": time.Hour, "0 0 */10 * tue": 24 * time.Hour,
+	} {
+		s, err := ParseRecurrence(text)
+		if got := s.Next(start, time.UTC).Sub(start); err != nil || got != want {
+			t.Errorf("%q is next due after %s, %v; want %s", text, got, err, want)
+		}
+	}
+	for _, text := range []string{"", "@every -1s", "@every day", "@reboot", "*/0 * * * *", "60/5 * * * *"} {
+		if _, err := ParseRecurrence(text); err == nil {
 			t.Errorf("%q was accepted", text)
 		}
 	}

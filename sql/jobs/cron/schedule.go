@@ -1,7 +1,10 @@
-package pgcron
+// Package cron parses the schedules of jobs and computes their times. Parse reads those of pg_cron, and ParseRecurrence
+// those of backups, which it translates into the former. Schedules are immutable.
+package cron
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,11 +14,10 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// schedule is a parsed value of cron.job.schedule. Its rules are those of Vixie cron, which pg_cron follows. The
-// library behind backup schedules differs in Sunday as 7, in steps of days, and at changes of daylight saving time.
-type schedule struct {
-	// every is the interval of "N seconds". If it is set, the other fields are not.
-	every                             time.Duration
+// Schedule is a parsed schedule. Its rules are those of Vixie cron, which pg_cron follows.
+type Schedule struct {
+	// Every is the interval of a schedule such as "5 seconds". If it is set, the other fields are not.
+	Every                             time.Duration
 	minute, hour, day, month, weekday field
 	// lastDay is set if the day is "$".
 	lastDay bool
@@ -41,8 +43,8 @@ var (
 	weekdayNames = strings.Fields("sun mon tue wed thu fri sat")
 )
 
-// parseSchedule returns error 22023 if a schedule is invalid, and 0A000 for @reboot.
-func parseSchedule(text string) (s schedule, _ error) {
+// Parse returns error 22023 if a schedule is invalid, and 0A000 for @reboot.
+func Parse(text string) (s Schedule, _ error) {
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid schedule: %s", text).
 		WithHint("Use cron format (e.g. 5 4 * * *), or interval format '[1-59] seconds'")
 	if len(text) > maxScheduleBytes {
@@ -54,7 +56,7 @@ func parseSchedule(text string) (s schedule, _ error) {
 	switch {
 	case match != nil:
 		n, err := strconv.Atoi(match[1])
-		return schedule{every: time.Duration(n) * time.Second}, err
+		return Schedule{Every: time.Duration(n) * time.Second}, err
 	case text == "@reboot" || text == "@restart":
 		return s, pgerror.Unsupported("the schedule " + text).WithDetail("A cluster does not restart as a whole.")
 	case len(words) != 5:
@@ -69,6 +71,57 @@ func parseSchedule(text string) (s schedule, _ error) {
 	}
 	s.weekday.values |= s.weekday.values >> 7 // Sunday is both 0 and 7.
 	return s, nil
+}
+
+// ParseRecurrence is like Parse for the dialect of Kubernetes, which backups use. It has "@every 15m" for intervals.
+func ParseRecurrence(text string) (Schedule, error) {
+	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid recurrence %q", text).
+		WithHint("Use a cron expression in UTC, such as '30 2 * * *', or @hourly, @daily, @weekly or '@every 15m'.")
+	if interval, ok := strings.CutPrefix(strings.TrimSpace(text), "@every "); ok {
+		every, err := time.ParseDuration(interval)
+		if err != nil || every < 0 {
+			return Schedule{}, invalid
+		}
+		return Schedule{Every: max(every.Truncate(time.Second), time.Second)}, nil
+	}
+	words := strings.Fields(text)
+	if len(words) == 5 {
+		for i, bounds := range [][2]int{{0, 59}, {0, 23}, {1, 31}, {1, 12}, {0, 6}} {
+			words[i] = translateField(words[i], bounds[0], bounds[1])
+		}
+	}
+	s, err := Parse(strings.Join(words, " "))
+	if err != nil {
+		return s, invalid
+	}
+	return s, nil
+}
+
+// translateField rewrites a field of a recurrence for Parse. In that dialect, "?" is "*", a step can follow a single
+// value and can exceed the field's range, and "*" with a step restricts the days.
+func translateField(text string, low, high int) string {
+	var items []string
+	for item := range strings.SplitSeq(strings.ReplaceAll(text, "?", "*"), ",") {
+		span, stride, _ := strings.Cut(item, "/")
+		step, err := strconv.Atoi(stride)
+		if span == "*" && err == nil && step > 1 {
+			span = strconv.Itoa(low)
+		}
+		first, _, isRange := strings.Cut(span, "-")
+		switch {
+		case item == "*", item == "*/1":
+			return "*"
+		case err != nil:
+			items = append(items, item)
+		case step > high:
+			items = append(items, first)
+		case isRange:
+			items = append(items, item)
+		default:
+			items = append(items, fmt.Sprintf("%s-%d/%d", first, high, step))
+		}
+	}
+	return strings.Join(items, ",")
 }
 
 // parse reads a list of values and ranges, and reports whether it is valid. names stand for the values from low on.
@@ -106,10 +159,10 @@ func (f *field) parse(text string, low, high int, names []string) bool {
 	return true
 }
 
-// next returns the first scheduled time after t, or the zero time if there is none, as for the 30th of February.
-func (s *schedule) next(t time.Time, zone *time.Location) time.Time {
-	if s.every > 0 {
-		return t.Truncate(time.Second).Add(s.every)
+// Next returns the first scheduled time after t, or the zero time if there is none, as for the 30th of February.
+func (s *Schedule) Next(t time.Time, zone *time.Location) time.Time {
+	if s.Every > 0 {
+		return t.Truncate(time.Second).Add(s.Every)
 	}
 	const day = 24 * time.Hour
 	const longestCycle = 41 // years until the 29th of February falls on the same weekday again
@@ -135,7 +188,7 @@ func wallClock(t time.Time) time.Time {
 
 // firesAt reports whether a whole minute is a scheduled time. A job with a fixed hour and minute runs once on a day on
 // which the clocks change: as soon as they have passed its time. Other jobs follow the clocks.
-func (s *schedule) firesAt(t time.Time) bool {
+func (s *Schedule) firesAt(t time.Time) bool {
 	matches := func(w time.Time) bool { return s.minute.has(w.Minute()) && s.hour.has(w.Hour()) && s.hasDay(w) }
 	if s.minute.star || s.hour.star {
 		return matches(wallClock(t))
@@ -151,7 +204,7 @@ func (s *schedule) firesAt(t time.Time) bool {
 }
 
 // hasDay reports whether a date matches. If both the day and the weekday are restricted, either suffices.
-func (s *schedule) hasDay(wall time.Time) bool {
+func (s *Schedule) hasDay(wall time.Time) bool {
 	if !s.month.has(int(wall.Month())) {
 		return false
 	}
@@ -161,19 +214,4 @@ func (s *schedule) hasDay(wall time.Time) bool {
 		return day && weekday
 	}
 	return day || weekday
-}
-
-// maxBacklog is how late a scheduled time can be and still get a run of its own.
-const maxBacklog = 10 * time.Minute
-
-// following returns the time of the run after the one that was due at one time and begins now. That run also stands
-// for the later times that are more than maxBacklog old. As in pg_cron, an interval has no backlog at all.
-func (s *schedule) following(due, now time.Time, zone *time.Location) time.Time {
-	if s.every > 0 {
-		return s.next(now, zone)
-	}
-	if now.Sub(due) > maxBacklog {
-		due = now.Add(-maxBacklog)
-	}
-	return s.next(due, zone)
 }
