@@ -17,7 +17,7 @@ import (
 func TestDataBelongsToAVersion(t *testing.T) {
 	const want = "26: zones a0cb0686, Unicode 15.0.0 15.0.0 15.0.0"
 	got := fmt.Sprintf("%d: zones %08x, Unicode %s %s %s", version.Results,
-crc32.ChecksumIEEE([]byte(datetime.ZoneRules)),
+		crc32.ChecksumIEEE([]byte(datetime.ZoneRules)),
 		unicode.Version, cases.UnicodeVersion, norm.Version)
 	if got != want {
 		t.Errorf("got %q, want %q; if that version has been released, raise version.Results", got, want)

@@ -166,14 +166,14 @@ func defineTimes() {
 
 func defineDatetimeCasts() {
 	define("date_timestamp", func(_ *Context, a []Datum) (Datum, error) {
-return intResult(datetime.DateToTimestamp(a[0].I))
-})
+		return intResult(datetime.DateToTimestamp(a[0].I))
+	})
 	define("date_timestamptz", func(ctx *Context, a []Datum) (Datum, error) {
 		return intResult(datetime.DateToTimestampTZ(ctx.Zone(), a[0].I))
 	})
 	define("timestamp_date", func(_ *Context, a []Datum) (Datum, error) {
-return Int(datetime.TimestampToDate(a[0].I)), nil
-})
+		return Int(datetime.TimestampToDate(a[0].I)), nil
+	})
 	define("timestamptz_date", func(ctx *Context, a []Datum) (Datum, error) {
 		return Int(datetime.TimestampToDate(datetime.TimestampFromTZ(ctx.Zone(), a[0].I))), nil
 	})
@@ -203,7 +203,7 @@ return Int(datetime.TimestampToDate(a[0].I)), nil
 			return DNull, nil
 		}
 		local := datetime.TimestampFromTZ(ctx.Zone(), a[0].I)
-return TimeTZOf(datetime.TimeOfDay(local), datetime.OffsetAt(ctx.Zone(), a[0].I)), nil
+		return TimeTZOf(datetime.TimeOfDay(local), datetime.OffsetAt(ctx.Zone(), a[0].I)), nil
 	})
 	define("timetz_time", func(_ *Context, a []Datum) (Datum, error) {
 		micros, _ := datetime.UnpackTimeTZ(a[0].I)

@@ -33,9 +33,9 @@ func oracleContext(t *testing.T) *Context {
 func oracleType(name string) (*T, error) {
 	fields := map[string]int32{
 		"day": datetime.IntervalDay, "hour to minute": datetime.IntervalHour | datetime.IntervalMinute,
-		"year to month": datetime.IntervalYear | datetime.IntervalMonth,
-"minute to second": datetime.IntervalMinute | datetime.IntervalSecond,
-		"year": datetime.IntervalYear, "hour": datetime.IntervalHour,
+		"year to month":    datetime.IntervalYear | datetime.IntervalMonth,
+		"minute to second": datetime.IntervalMinute | datetime.IntervalSecond,
+		"year":             datetime.IntervalYear, "hour": datetime.IntervalHour,
 	}
 	if rest, ok := strings.CutPrefix(name, "interval "); ok {
 		return FromName([]string{"interval"}, []string{fmt.Sprint(fields[rest])}, 0)
@@ -148,11 +148,11 @@ func withSetting(ctx Context, setting string) (Context, error) {
 		style, order, _ := strings.Cut(value, ",")
 		ctx.DateStyle = map[string]datetime.DateStyle{
 			"ISO": datetime.ISODates, "Postgres": datetime.PostgresDates, "SQL": datetime.SQLDates,
-"German": datetime.GermanDates,
+			"German": datetime.GermanDates,
 		}[style]
 		ctx.DateOrder = map[string]datetime.DateOrder{
-"MDY": datetime.MonthDayYear, "DMY": datetime.DayMonthYear, "YMD": datetime.YearMonthDay,
-}[order]
+			"MDY": datetime.MonthDayYear, "DMY": datetime.DayMonthYear, "YMD": datetime.YearMonthDay,
+		}[order]
 	case "intervalstyle":
 		ctx.IntervalStyle = map[string]datetime.IntervalStyle{
 			"postgres": datetime.PostgresIntervals, "postgres_verbose": datetime.PostgresVerboseIntervals,

@@ -174,8 +174,6 @@ func typmodText(t *T) string {
 	return ""
 }
 
-
-
 // typmodCoercion returns the function that coerces a value to t's modifier, or nil if none is needed. Explicit casts
 // truncate strings silently.
 func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {

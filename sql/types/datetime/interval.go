@@ -3,6 +3,7 @@ package datetime
 import (
 	"cmp"
 	"math"
+	"strconv"
 )
 
 // Interval is a PostgreSQL interval. The three fields are independent, and only the justify_* functions convert
@@ -63,19 +64,19 @@ const (
 
 // IntervalFields has the words that follow "interval" for each restricted field mask.
 var IntervalFields = map[int32]string{
-	IntervalYear:                          " year",
-	IntervalMonth:                         " month",
-	IntervalDay:                           " day",
-	IntervalHour:                          " hour",
-	IntervalMinute:                        " minute",
-	IntervalSecond:                        " second",
+	IntervalYear:                 " year",
+	IntervalMonth:                " month",
+	IntervalDay:                  " day",
+	IntervalHour:                 " hour",
+	IntervalMinute:               " minute",
+	IntervalSecond:               " second",
 	IntervalYear | IntervalMonth: " year to month",
 	IntervalDay | IntervalHour:   " day to hour",
-	IntervalDay | IntervalHour | IntervalMinute:                           " day to minute",
+	IntervalDay | IntervalHour | IntervalMinute:                  " day to minute",
 	IntervalDay | IntervalHour | IntervalMinute | IntervalSecond: " day to second",
-	IntervalHour | IntervalMinute:                                                  " hour to minute",
-	IntervalHour | IntervalMinute | IntervalSecond:                        " hour to second",
-	IntervalMinute | IntervalSecond:                                                " minute to second",
+	IntervalHour | IntervalMinute:                                " hour to minute",
+	IntervalHour | IntervalMinute | IntervalSecond:               " hour to second",
+	IntervalMinute | IntervalSecond:                              " minute to second",
 }
 
 // FieldsText returns what follows the word "interval" in the name of a type with a modifier.
@@ -86,4 +87,3 @@ func FieldsText(typmod int32) string {
 	}
 	return text
 }
-

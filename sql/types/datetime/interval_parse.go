@@ -329,7 +329,7 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 	}
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
 	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) ||
-ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
+		ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
 		whole == "" && fractionDigits == "" {
 		return 0, errBadFormat
 	}

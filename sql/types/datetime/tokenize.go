@@ -83,8 +83,8 @@ func splitDatetime(text string) ([]datetimeField, error) {
 			case rest != "" && (ascii.IsDigit(rest[0])):
 				kind = signedField
 				n = ascii.SpanOf(rest, func(c byte) bool {
-return ascii.IsDigit(c) || c == ':' || c == '.' || c == '-'
-})
+					return ascii.IsDigit(c) || c == ':' || c == '.' || c == '-'
+				})
 			case rest != "" && ascii.IsAlpha(rest[0]):
 				kind = specialField
 				n = ascii.SpanOf(rest, ascii.IsAlpha)
@@ -132,7 +132,8 @@ func scanNumber(s string) (int, fieldKind) {
 			}
 			return n, kind
 		}
-		return n + ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsAlphanumeric(c) || c == delimiter }), dateField
+		n += ascii.SpanOf(s[n:], func(c byte) bool { return ascii.IsAlphanumeric(c) || c == delimiter })
+		return n, dateField
 	}
 	return n, numberField
 }
@@ -153,8 +154,8 @@ func scanWord(s string) (int, fieldKind) {
 		return n, wordField
 	}
 	n += ascii.SpanOf(s[n:], func(c byte) bool {
-return ascii.IsAlphanumeric(c) || strings.IndexByte("+-/_.:", c) >= 0
-})
+		return ascii.IsAlphanumeric(c) || strings.IndexByte("+-/_.:", c) >= 0
+	})
 	return n, dateField
 }
 
