@@ -402,4 +402,3 @@ func appendVector(b []byte, a *Array) []byte {
 	}
 	return b
 }
-
