@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -36,8 +38,6 @@ var indexedSearches = [][2]string{
 	{"gin (label gin_trgm_ops)", "label LIKE '%%item%d%%'"},
 	{"gin (to_tsvector('simple', label))", "to_tsvector('simple', label) @@ to_tsquery('simple', 'item%d:*')"},
 	{"gist (spot)", "spot <@ box(point(%d, 0), point(%[1]d + 2, 9))"},
-	{"gist (ST_Expand(spot::geometry, 1))", "ST_Intersects(ST_Expand(spot::geometry, 1), ST_Point(%d, 3))"},
-	{"gist (place)", "ST_DWithin(place, ST_Point(%d, 3), 300000)"},
 	{"hnsw (embedding halfvec_l2_ops)", "embedding <-> '[%d,3]'"},
 	{"spgist (during)", "during @> %d"},
 	{"hash (label)", "label = 'item%d'"},
@@ -45,20 +45,42 @@ var indexedSearches = [][2]string{
 	{"btree (n) WITH (shards = 3)", "n > %d"},
 }
 
+// spatialSearches is like indexedSearches for postgis.
+var spatialSearches = [][2]string{
+	{"gist (ST_Expand(spot::geometry, 1))", "ST_Intersects(ST_Expand(spot::geometry, 1), ST_Point(%d, 3))"},
+	{"gist (place)", "ST_DWithin(place, ST_Point(%d, 3), 300000)"},
+}
+
+func hasPostGIS() bool { return types.ExtensionNamed("postgis") != nil }
+
+func searches() [][2]string {
+	if !hasPostGIS() {
+		return indexedSearches
+	}
+	return slices.Concat(indexedSearches, spatialSearches)
+}
+
 const searchedValues = 30
 
 // Setup implements Workload. The table is large enough for its indexes to be built online. The rows with negative IDs
 // are never written again.
 func (*Indexes) Setup(ctx context.Context, e *Env) error {
+	var place string
+	if hasPostGIS() {
+		place = "place geography(Point) GENERATED ALWAYS AS (ST_Point(n, n % 7)) STORED,"
+		if err := e.exec(ctx, "CREATE EXTENSION IF NOT EXISTS postgis"); err != nil {
+			return err
+		}
+	}
 	statements := []string{
 		"CREATE EXTENSION IF NOT EXISTS pg_trgm", "CREATE EXTENSION IF NOT EXISTS btree_gist",
-		"CREATE EXTENSION IF NOT EXISTS vector", "CREATE EXTENSION IF NOT EXISTS postgis",
+		"CREATE EXTENSION IF NOT EXISTS vector",
 		`CREATE TABLE searched (id int PRIMARY KEY WITH (shards = 2), room int, n int,
 			doc jsonb GENERATED ALWAYS AS (('{"n":' || n::text || '}')::jsonb) STORED,
 			tags int[] GENERATED ALWAYS AS (ARRAY[n, n / 2]) STORED,
 			label text GENERATED ALWAYS AS ('item' || n::text) STORED,
 			spot point GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN point(n, n % 7) END) STORED,
-			place geography(Point) GENERATED ALWAYS AS (ST_Point(n, n % 7)) STORED,
+			` + place + `
 			embedding halfvec(2) GENERATED ALWAYS AS
 				(CASE WHEN id > -1100 THEN ARRAY[coalesce(n, -id % 20), id % 47] END) STORED,
 			during int4range GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN int4range(n, n + 3) END) STORED,
@@ -66,14 +88,14 @@ func (*Indexes) Setup(ctx context.Context, e *Env) error {
 		fmt.Sprintf(`INSERT INTO searched (id, n) SELECT -g, CASE WHEN g < 100 THEN g %% %d END
 			FROM generate_series(1, %d) g ON CONFLICT (id) DO NOTHING`, searchedValues, oldRows),
 	}
-	for i := range indexedSearches {
+	for i := range searches() {
 		statements = append(statements, createSearchIndex(i))
 	}
 	return e.exec(ctx, statements...)
 }
 
 func createSearchIndex(i int) string {
-	return fmt.Sprintf("CREATE INDEX IF NOT EXISTS searched_%d ON searched USING %s", i, indexedSearches[i][0])
+	return fmt.Sprintf("CREATE INDEX IF NOT EXISTS searched_%d ON searched USING %s", i, searches()[i][0])
 }
 
 // conflictingRows counts the violations of the exclusion constraint, without using an index.
@@ -88,22 +110,22 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 		"", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN ISOLATION LEVEL READ COMMITTED",
 	}[random.IntN(4)]
 	run := func(begin, statement string) { _ = w.sessions.exec(ctx, c, begin, statement) }
-	i, row, room, n := random.IntN(len(indexedSearches)), random.IntN(20), random.IntN(2), random.IntN(searchedValues)
+	i, row, room, n := random.IntN(len(searches())), random.IntN(20), random.IntN(2), random.IntN(searchedValues)
 	switch kind := random.IntN(15); {
 	case id == 0 && kind == 0:
 		run("", fmt.Sprintf("DROP INDEX CONCURRENTLY IF EXISTS searched_%d", i))
 		run("", createSearchIndex(i))
 	case id == 0 && kind == 1:
 		run("", fmt.Sprintf("REINDEX INDEX CONCURRENTLY searched_%d", i))
-	case kind < 3 && strings.HasPrefix(indexedSearches[i][0], "hnsw"):
+	case kind < 3 && strings.HasPrefix(searches()[i][0], "hnsw"):
 		w.expectNone(ctx, e, c, fmt.Sprintf(`SELECT (ARRAY(SELECT id FROM searched ORDER BY %s, id LIMIT 9) <>
 			ARRAY(SELECT id FROM searched ORDER BY (%[1]s) + 0, id LIMIT 9))::int`,
-			fmt.Sprintf(indexedSearches[i][1], n)))
+			fmt.Sprintf(searches()[i][1], n)))
 	case kind < 3:
 		// The second condition is equivalent to the first, but no index can serve it.
 		w.expectNone(ctx, e, c, fmt.Sprintf(`SELECT (ARRAY(SELECT id FROM searched WHERE %s ORDER BY id + 0) <>
 			ARRAY(SELECT id FROM searched WHERE (%[1]s)::int = 1 ORDER BY id + 0))::int`,
-			fmt.Sprintf(indexedSearches[i][1], n)))
+			fmt.Sprintf(searches()[i][1], n)))
 	case kind < 4:
 		w.expectNone(ctx, e, c, conflictingRows)
 	case kind < 8:

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
@@ -23,7 +24,7 @@ var rounds = flag.Int("rounds", 2, "how many times each table is changed and que
 
 // generators defines the functions that produce random values. They favor values that are equal, empty or extreme.
 const generators = `
-CREATE EXTENSION bloom; CREATE EXTENSION isn; CREATE EXTENSION postgis;
+CREATE EXTENSION bloom; CREATE EXTENSION isn;
 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; CREATE EXTENSION pg_trgm; CREATE EXTENSION hstore;
 CREATE EXTENSION ltree; CREATE EXTENSION cube; CREATE EXTENSION vector; CREATE EXTENSION citext;
 CREATE SCHEMA ints; CREATE EXTENSION intarray SCHEMA ints;
@@ -39,14 +40,6 @@ CREATE FUNCTION number() RETURNS float8 RETURN CASE n(12)
         ELSE n(40) - 20 END;
 CREATE FUNCTION extreme() RETURNS float8
     RETURN CASE n(40) WHEN 0 THEN pick('Infinity', '-Infinity', 'NaN', '-0')::float8 ELSE number() END;
-CREATE FUNCTION spot() RETURNS geometry RETURN ST_Point(number(), number());
-CREATE FUNCTION place() RETURNS geometry RETURN ST_Point(
-    pick('0', '180', '-180', '179', '-90', '45')::float8 * (1 - n(3) * 10 ^ -n(9)),
-    pick('0.001', '90', '-89.99993', '89', '1', '50')::float8 * (1 - n(3) * 10 ^ -(1 + n(9))));
-CREATE FUNCTION figure(a geometry, b geometry, c geometry) RETURNS geometry RETURN CASE n(9)
-    WHEN 0 THEN 'POLYGON EMPTY' WHEN 1 THEN ST_Collect(a, b) WHEN 2 THEN ST_MakeLine(a, b)
-    WHEN 3 THEN ST_ConvexHull(ST_Collect(ARRAY[a, b, c])) WHEN 4 THEN ST_Envelope(ST_Collect(a, ST_Scale(a, .99, .99)))
-    ELSE a END;
 CREATE FUNCTION ints() RETURNS int[] RETURN ARRAY(SELECT nullif(n(25), 0) FROM generate_series(1, n(5)));
 CREATE FUNCTION scalar() RETURNS text RETURN pick('1', '1.0', '2', '0', 'null', 'true', '"a"', '"b"', '"1"', '""',
     '"\n"');
@@ -216,6 +209,21 @@ var scenarios = []scenario{
 		conditions: with(scalarConditions, "v IS NULL", "v = {} AND k > 3", "v = {} OR v > {}")},
 }
 
+// spatialGenerators is like generators for the types of postgis.
+const spatialGenerators = `
+CREATE EXTENSION postgis;
+CREATE FUNCTION spot() RETURNS geometry RETURN ST_Point(number(), number());
+CREATE FUNCTION place() RETURNS geometry RETURN ST_Point(
+    pick('0', '180', '-180', '179', '-90', '45')::float8 * (1 - n(3) * 10 ^ -n(9)),
+    pick('0.001', '90', '-89.99993', '89', '1', '50')::float8 * (1 - n(3) * 10 ^ -(1 + n(9))));
+CREATE FUNCTION figure(a geometry, b geometry, c geometry) RETURNS geometry RETURN CASE n(9)
+    WHEN 0 THEN 'POLYGON EMPTY' WHEN 1 THEN ST_Collect(a, b) WHEN 2 THEN ST_MakeLine(a, b)
+    WHEN 3 THEN ST_ConvexHull(ST_Collect(ARRAY[a, b, c])) WHEN 4 THEN ST_Envelope(ST_Collect(a, ST_Scale(a, .99, .99)))
+    ELSE a END;
+`
+
+func hasPostGIS() bool { return types.ExtensionNamed("postgis") != nil }
+
 func connect(t testing.TB, n *sqltest.Node) *pgx.Conn {
 	return n.Connect(t, "&default_query_exec_mode=simple_protocol")
 }
@@ -245,7 +253,13 @@ func TestRandomConditions(t *testing.T) {
 	}
 	c := connect(t, start(t))
 	run(t, c, "%s", generators)
+	if hasPostGIS() {
+		run(t, c, "%s", spatialGenerators)
+	}
 	for i, s := range scenarios {
+		if strings.HasPrefix(s.column, "geo") && !hasPostGIS() {
+			continue
+		}
 		t.Run(s.column+" "+s.index, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, uint64(i)))
 			x := &comparison{t: t, c: c, scenario: s, used: map[string]bool{}}
@@ -344,6 +358,9 @@ func (x *comparison) compareQuery(template, query string) {
 // TestRepeatedSpatialSearches compares joins, whose searches learn which sizes of shapes the index has. The first ones
 // see none of the small shapes, so that they learn something wrong.
 func TestRepeatedSpatialSearches(t *testing.T) {
+	if !hasPostGIS() {
+		t.Skip("this build lacks postgis")
+	}
 	seed := tier.Seed(t)
 	c := connect(t, start(t))
 	run(t, c, `%s SELECT setseed(%f); SET enable_seqscan = off;
@@ -351,7 +368,7 @@ func TestRepeatedSpatialSearches(t *testing.T) {
 			ST_Expand(ST_Point(random(), random()), 10 ^ -(2 + 2 * n(3))) AS g FROM generate_series(1, 2000) id) s;
 		CREATE TABLE indexed AS TABLE plain; CREATE INDEX the_index ON indexed USING gist (g, y);
 		CREATE TABLE probes AS SELECT p, ST_Point(random() + 99 * (p < 11)::int, random()) AS at
-			FROM generate_series(1, 20) p`, generators, rand.New(rand.NewPCG(seed, 0)).Float64())
+			FROM generate_series(1, 20) p`, generators+spatialGenerators, rand.New(rand.NewPCG(seed, 0)).Float64())
 	x := &comparison{t: t, c: c, used: map[string]bool{}}
 	for _, search := range []string{
 		"WHERE ST_DWithin(g, at, 0.05) ORDER BY id", "WHERE ST_DWithin(y, at, 3000) ORDER BY y <-> at, id LIMIT 5",
