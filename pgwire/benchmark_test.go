@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -37,15 +38,15 @@ func (n discardingClient) SyncFollows() bool { return true }
 
 // newSession returns a session whose output is discarded.
 func newSession(b *testing.B, s *sqltest.Node) (*sql.Session, discardingClient) {
-	client := discardingClient{&connection{}}
-	client.writer.sink = io.Discard
-	session, err := s.SQL.Connect(sql.ConnectRequest{User: "postgres", Database: "postgres"}, client)
+	output := discardingClient{&connection{}}
+	output.writer.sink = io.Discard
+	session, err := s.SQL.Connect(client.Request{User: "postgres", Database: "postgres"}, output)
 	if err != nil {
 		b.Fatal(err)
 	}
-	client.session = session
+	output.session = session
 	b.Cleanup(session.Close)
-	return session, client
+	return session, output
 }
 
 // BenchmarkSession measures a statement from Bind to Sync without the network. It covers the session, the plan cache,
@@ -56,13 +57,13 @@ func BenchmarkSession(b *testing.B) {
 	sqltest.Run(b, c, "create table t(k int primary key, v int)")
 	sqltest.Run(b, c, "insert into t select g, g from generate_series(1, 1000) g")
 	b.Run("simple", func(b *testing.B) {
-		session, client := newSession(b, s)
+		session, output := newSession(b, s)
 		b.ReportAllocs()
 		for i := range b.N {
 			if err := session.Query("select v from t where k = " + strconv.Itoa(i%1000+1)); err != nil {
 				b.Fatal(err)
 			}
-			_ = client.writer.flush()
+			_ = output.writer.flush()
 		}
 	})
 	for name, text := range map[string]string{
@@ -70,12 +71,12 @@ func BenchmarkSession(b *testing.B) {
 		"constant": "select $1::int",
 	} {
 		b.Run(name, func(b *testing.B) {
-			session, client := newSession(b, s)
+			session, output := newSession(b, s)
 			statement, portal := []byte("s"), []byte("")
 			if err := errors.Join(session.Parse("s", text, nil), session.Sync()); err != nil {
 				b.Fatal(err)
 			}
-			a := &sql.BindArguments{Parameters: make([][]byte, 1)}
+			a := &client.BindArguments{Parameters: make([][]byte, 1)}
 			value := make([]byte, 0, 8)
 			b.ReportAllocs()
 			for i := range b.N {
@@ -90,7 +91,7 @@ func BenchmarkSession(b *testing.B) {
 				if err := session.Sync(); err != nil {
 					b.Fatal(err)
 				}
-				_ = client.writer.flush()
+				_ = output.writer.flush()
 			}
 		})
 	}

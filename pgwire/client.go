@@ -4,38 +4,40 @@ import (
 	"errors"
 	"time"
 
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/client"
 )
 
-var _ sql.Client = (*connection)(nil)
+var _ client.Connection = (*connection)(nil)
 
-// Columns implements sql.Client.
+// Columns implements client.Connection.
 func (c *connection) Columns(columns []plan.ResultColumn, formats []int16) {
 	c.writer.columns(columns, formats)
 	c.chargeOutput()
 }
 
-// Rows implements sql.Client.
-func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(c.session.StatementContext(), r) }
+// Rows implements client.Connection.
+func (c *connection) Rows(r *client.Rows) error {
+	return c.writer.rows(c.session.StatementContext(), r)
+}
 
-// Complete implements sql.Client.
-func (c *connection) Complete(tag sql.CommandTag) { c.writer.complete(tag) }
+// Complete implements client.Connection.
+func (c *connection) Complete(tag client.CommandTag) { c.writer.complete(tag) }
 
-// Empty implements sql.Client.
+// Empty implements client.Connection.
 func (c *connection) Empty() { c.writer.emptyMessage('I') }
 
-// Suspended implements sql.Client.
+// Suspended implements client.Connection.
 func (c *connection) Suspended() { c.writer.emptyMessage('s') }
 
-// Notice implements sql.Client.
+// Notice implements client.Connection.
 func (c *connection) Notice(severity string, e *pgerror.Error) {
 	c.writer.notice(severity, e)
 	c.chargeOutput()
 }
 
-// SendNoticesWithin implements sql.Client.
+// SendNoticesWithin implements client.Connection.
 func (c *connection) SendNoticesWithin(delay time.Duration) {
 	if w := &c.writer; w.pending == nil && w.err == nil && w.heldUntil == 0 {
 		w.notices.schedule(w.sink, w.out, delay)
@@ -51,31 +53,31 @@ func (c *connection) chargeOutput() {
 	}
 }
 
-// Full implements sql.Client.
+// Full implements client.Connection.
 func (c *connection) Full() bool { return c.writer.full() }
 
-// Flush implements sql.Client.
+// Flush implements client.Connection.
 func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
 
-// Mark implements sql.Client.
+// Mark implements client.Connection.
 func (c *connection) Mark() int64 { return c.writer.mark() }
 
-// Rewind implements sql.Client.
+// Rewind implements client.Connection.
 func (c *connection) Rewind(mark int64) bool { return c.writer.rewind(mark) }
 
-// Output implements sql.Client.
+// Output implements client.Connection.
 func (c *connection) Output(from, to int64) ([]byte, bool) { return c.writer.output(from, to) }
 
-// Put implements sql.Client.
+// Put implements client.Connection.
 func (c *connection) Put(output []byte) { c.writer.out = append(c.writer.out, output...) }
 
-// HoldUntil implements sql.Client.
+// HoldUntil implements client.Connection.
 func (c *connection) HoldUntil(mark int64) { c.writer.heldUntil = mark }
 
-// SyncFollows implements sql.Client.
+// SyncFollows implements client.Connection.
 func (c *connection) SyncFollows() bool { return c.reader.peek() == 'S' }
 
-// Interrupt implements sql.Client. It needs no lock, because c.conn does not change once there is a session.
+// Interrupt implements client.Connection. It needs no lock, because c.conn does not change once there is a session.
 func (c *connection) Interrupt() {
 	now := time.Now()
 	_ = c.conn.SetReadDeadline(now)

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
@@ -32,9 +32,9 @@ type session interface {
 	Query(text string) error
 	Parse(name, text string, parameters []types.OID) error
 	ParseCall(name string, function types.OID, arguments int) error
-	Bind(portal, statement []byte, a *sql.BindArguments) error
-	DescribeStatement(name []byte) (sql.Description, error)
-	DescribePortal(name []byte) (sql.Description, error)
+	Bind(portal, statement []byte, a *client.BindArguments) error
+	DescribeStatement(name []byte) (client.Description, error)
+	DescribePortal(name []byte) (client.Description, error)
 	Execute(portal []byte, limit int64) error
 	CloseStatement(name []byte)
 	ClosePortal(name []byte)
@@ -70,7 +70,7 @@ type connection struct {
 	shared  atomic.Pointer[session]
 	wakeup  wakeup
 
-	bind     sql.BindArguments
+	bind     client.BindArguments
 	skipping bool // messages are discarded until the next Sync, after an error
 	hasLimit bool // a read deadline is set
 	// afterReady is set if the last message in either direction was ReadyForQuery.
@@ -403,7 +403,7 @@ func (c *connection) bindPortal(f *fields) error {
 }
 
 // readParameters reads the formats and the values in a Bind or FunctionCall message.
-func readParameters(f *fields, a *sql.BindArguments) {
+func readParameters(f *fields, a *client.BindArguments) {
 	a.ParameterFormats, a.Parameters = a.ParameterFormats[:0], a.Parameters[:0]
 	for range f.uint16() {
 		a.ParameterFormats = append(a.ParameterFormats, int16(f.uint16()))
@@ -432,7 +432,7 @@ func (c *connection) describe(f *fields) error {
 	if !f.whole() {
 		return malformed("Describe")
 	}
-	var d sql.Description
+	var d client.Description
 	var err error
 	switch what {
 	case 'S':

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/pgwire/hba"
-	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/client"
 )
 
 // playback is a connection whose client sends fixed bytes and ignores the responses.
@@ -31,14 +31,14 @@ type tolerantSession struct{ *fakeSession }
 func (s tolerantSession) Query(string) error          { return s.copyIn() }
 func (s tolerantSession) Execute([]byte, int64) error { return s.rows(0, 1, nil) }
 
-func (s tolerantSession) DescribePortal(name []byte) (sql.Description, error) {
+func (s tolerantSession) DescribePortal(name []byte) (client.Description, error) {
 	return s.DescribeStatement(name)
 }
 
 type tolerantEngine struct{ fakeEngine }
 
-func (e *tolerantEngine) Connect(_ sql.ConnectRequest, client sql.Client) (session, error) {
-	s, err := e.fakeEngine.Connect(sql.ConnectRequest{}, client)
+func (e *tolerantEngine) Connect(_ client.Request, output client.Connection) (session, error) {
+	s, err := e.fakeEngine.Connect(client.Request{}, output)
 	return tolerantSession{s.(*fakeSession)}, err
 }
 

@@ -17,10 +17,10 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/pgwire/hba"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
@@ -48,7 +48,7 @@ func (e *fakeEngine) Role(_ context.Context, name string) (*catalog.Role, []stri
 	return nil, nil, nil
 }
 
-func (e *fakeEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, error) {
+func (e *fakeEngine) Connect(r client.Request, client client.Connection) (session, error) {
 	if r.Database == "missing" {
 		return nil, pgerror.New(pgerror.InvalidCatalogName, `database "missing" does not exist`)
 	}
@@ -67,8 +67,8 @@ type fakePortal struct {
 }
 
 type fakeSession struct {
-	client     sql.Client
-	request    sql.ConnectRequest
+	client     client.Connection
+	request    client.Request
 	statements map[string]string
 	portals    map[string]*fakePortal
 	log        []string
@@ -95,7 +95,7 @@ func (s *fakeSession) rows(from, to int, formats []int16) error {
 		b.Columns[0].Set(i, types.Int(int64(from+i+1)))
 	}
 	b.Length = to - from
-	return s.client.Rows(&sql.Rows{
+	return s.client.Rows(&client.Rows{
 		Types: &types.Context{}, Columns: fakeColumns, Positions: []int{0}, Formats: formats, Batch: b, End: b.Length,
 	})
 }
@@ -112,10 +112,10 @@ func (s *fakeSession) Query(text string) error {
 		if err := s.rows(0, n, nil); err != nil {
 			return err
 		}
-		s.client.Complete(sql.CommandTag{Name: "SELECT", Rows: int64(n), Counted: true})
+		s.client.Complete(client.CommandTag{Name: "SELECT", Rows: int64(n), Counted: true})
 	case "begin":
 		s.status = 'T'
-		s.client.Complete(sql.CommandTag{Name: "BEGIN"})
+		s.client.Complete(client.CommandTag{Name: "BEGIN"})
 	case "panic":
 		panic("as asked for")
 	case "terminate":
@@ -131,7 +131,7 @@ func (s *fakeSession) Query(text string) error {
 	case "unprintable":
 		// The row's value panics when it is formatted, because the column's type is not that of its vector.
 		b := vector.NewBatch([]*types.T{types.Text})
-		return s.client.Rows(&sql.Rows{Columns: fakeColumns, Positions: []int{0}, Batch: b, End: 1})
+		return s.client.Rows(&client.Rows{Columns: fakeColumns, Positions: []int{0}, Batch: b, End: 1})
 	case "in":
 		return s.copyIn()
 	case "out":
@@ -142,7 +142,7 @@ func (s *fakeSession) Query(text string) error {
 			}
 		}
 		s.client.CopyOutDone()
-		s.client.Complete(sql.CommandTag{Name: "COPY", Rows: 3, Counted: true})
+		s.client.Complete(client.CommandTag{Name: "COPY", Rows: 3, Counted: true})
 	default:
 		return pgerror.Newf(pgerror.Syntax, "syntax error at or near %q", verb).
 			WithPosition(1).
@@ -160,7 +160,7 @@ func (s *fakeSession) copyIn() error {
 	for {
 		b, err := s.client.CopyInData()
 		if errors.Is(err, io.EOF) {
-			s.client.Complete(sql.CommandTag{Name: "COPY", Rows: int64(size), Counted: true})
+			s.client.Complete(client.CommandTag{Name: "COPY", Rows: int64(size), Counted: true})
 			return nil
 		}
 		if err != nil {
@@ -181,18 +181,18 @@ func (s *fakeSession) Parse(name, text string, parameters []types.OID) error {
 	return nil
 }
 
-func (s *fakeSession) Bind(portal, statement []byte, a *sql.BindArguments) error {
+func (s *fakeSession) Bind(portal, statement []byte, a *client.BindArguments) error {
 	n, _ := strconv.Atoi(s.statements[string(statement)])
 	s.portals[string(portal)] = &fakePortal{rows: n, formats: append([]int16(nil), a.ResultFormats...)}
 	return nil
 }
 
-func (s *fakeSession) DescribeStatement([]byte) (sql.Description, error) {
-	return sql.Description{Parameters: []*types.T{types.Int4}, Columns: fakeColumns}, nil
+func (s *fakeSession) DescribeStatement([]byte) (client.Description, error) {
+	return client.Description{Parameters: []*types.T{types.Int4}, Columns: fakeColumns}, nil
 }
 
-func (s *fakeSession) DescribePortal(name []byte) (sql.Description, error) {
-	return sql.Description{Columns: fakeColumns, Formats: s.portals[string(name)].formats}, nil
+func (s *fakeSession) DescribePortal(name []byte) (client.Description, error) {
+	return client.Description{Columns: fakeColumns, Formats: s.portals[string(name)].formats}, nil
 }
 
 func (s *fakeSession) Execute(portal []byte, limit int64) error {
@@ -211,7 +211,7 @@ func (s *fakeSession) Execute(portal []byte, limit int64) error {
 	if int64(n) == limit {
 		s.client.Suspended()
 	} else {
-		s.client.Complete(sql.CommandTag{Name: "SELECT", Rows: int64(n), Counted: true})
+		s.client.Complete(client.CommandTag{Name: "SELECT", Rows: int64(n), Counted: true})
 	}
 	return nil
 }

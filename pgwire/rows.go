@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"strconv"
 
-	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -22,7 +22,7 @@ const (
 )
 
 // rows appends a DataRow message for each row. It flushes the output between rows when the buffer is full.
-func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
+func (w *writer) rows(ctx context.Context, r *client.Rows) error {
 	for n := r.Begin; n < r.End; n++ {
 		row := r.Batch.Row(n)
 		at := w.beginRow(len(r.Columns))
@@ -64,7 +64,7 @@ func (w *writer) beginRow(columns int) int {
 	return at
 }
 
-func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error {
+func (w *writer) value(r *client.Rows, column int, v *vector.Vector, row int) error {
 	t := r.Columns[column].Type
 	at := len(w.out)
 	w.out = append(w.out, 0, 0, 0, 0)

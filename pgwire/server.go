@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
+	"github.com/cairndb/cairn/sql/session/client"
 )
 
 // Config configures a Server. The server calls the functions for each connection, so their results may change.
@@ -65,13 +66,13 @@ type Server struct {
 // engine is the part of *sql.Server that the server uses. Tests substitute a fake.
 type engine interface {
 	Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error)
-	Connect(r sql.ConnectRequest, client sql.Client) (session, error)
+	Connect(r client.Request, client client.Connection) (session, error)
 	Cancel(pid, secret int32)
 }
 
 type sqlEngine struct{ *sql.Server }
 
-func (e sqlEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, error) {
+func (e sqlEngine) Connect(r client.Request, client client.Connection) (session, error) {
 	s, err := e.Server.Connect(r, client)
 	if err != nil {
 		return nil, err

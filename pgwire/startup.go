@@ -13,9 +13,9 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/pgwire/hba"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -57,7 +57,7 @@ func (c *connection) start() bool {
 // startupRequest holds the contents of the StartupMessage.
 type startupRequest struct {
 	user, database string
-	settings       []sql.StartupSetting
+	settings       []client.StartupSetting
 	superuser      bool // is set by authentication
 	replication    bool
 	method         hba.Method // how the client was asked to authenticate, once that is known
@@ -135,7 +135,7 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 		case strings.HasPrefix(name, "_pq_."):
 			unknown = append(unknown, name)
 		default:
-			r.settings = append(r.settings, sql.StartupSetting{Name: name, Value: value})
+			r.settings = append(r.settings, client.StartupSetting{Name: name, Value: value})
 		}
 	}
 	if !f.whole() {
@@ -150,7 +150,7 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 	if r.database == "" {
 		r.database = r.user
 	}
-	r.settings = slices.DeleteFunc(r.settings, func(s sql.StartupSetting) bool {
+	r.settings = slices.DeleteFunc(r.settings, func(s client.StartupSetting) bool {
 		if s.Name == LDAPUserParameter {
 			r.ldapUser = s.Value
 		}
@@ -172,7 +172,7 @@ func (c *connection) negotiateVersion(unknown []string) {
 
 // parseOptions parses the startup parameter "options", which consists of "-c name=value" and "--name=value". A
 // backslash escapes the next character, such as a space.
-func parseOptions(text string) ([]sql.StartupSetting, error) {
+func parseOptions(text string) ([]client.StartupSetting, error) {
 	var words []string
 	var word strings.Builder
 	inWord := false
@@ -196,7 +196,7 @@ func parseOptions(text string) ([]sql.StartupSetting, error) {
 	if inWord {
 		words = append(words, word.String())
 	}
-	var settings []sql.StartupSetting
+	var settings []client.StartupSetting
 	for i := 0; i < len(words); i++ {
 		w := words[i]
 		switch {
@@ -212,7 +212,7 @@ func parseOptions(text string) ([]sql.StartupSetting, error) {
 		if !ok {
 			return nil, pgerror.Newf(pgerror.Syntax, "-c %s requires a value", w)
 		}
-		settings = append(settings, sql.StartupSetting{Name: strings.ReplaceAll(name, "-", "_"), Value: value})
+		settings = append(settings, client.StartupSetting{Name: strings.ReplaceAll(name, "-", "_"), Value: value})
 	}
 	return settings, nil
 }
@@ -231,7 +231,7 @@ func (c *connection) open(r *startupRequest) error {
 		return err
 	}
 	c.writer.send(&pgproto3.AuthenticationOk{}) // libpq accepts no notice of a login trigger before it.
-	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
+	s, err := c.server.engine.Connect(client.Request{User: r.user, Database: r.database, Settings: r.settings,
 		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
 		TLS: describeTLS(c.conn), Replication: r.replication, SystemUser: r.systemUser}, c)
 	if err != nil {

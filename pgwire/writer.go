@@ -11,9 +11,9 @@ import (
 
 	"github.com/jackc/pgproto3/v2"
 
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -39,7 +39,7 @@ type writer struct {
 	// pending delivers the result of a write that a canceled statement stopped waiting for, or is nil. The next flush
 	// waits for it, so that the stream stays in order.
 	pending chan error
-	// heldUntil is the argument of sql.Client.HoldUntil.
+	// heldUntil is the argument of client.Connection.HoldUntil.
 	heldUntil int64
 	// notices sends the notices in out early if their statement takes long.
 	notices noticeSender
@@ -214,7 +214,7 @@ func (w *writer) parameterStatus(name, value string) {
 	w.end(at)
 }
 
-func (w *writer) complete(tag sql.CommandTag) {
+func (w *writer) complete(tag client.CommandTag) {
 	if w.calling {
 		return
 	}
@@ -275,7 +275,7 @@ func (w *writer) parameters(list []*types.T) {
 
 func (w *writer) columns(columns []plan.ResultColumn, formats []int16) {
 	w.description = slices.Grow(w.description[:0], len(columns))[:len(columns)]
-	r := sql.Rows{Formats: formats}
+	r := client.Rows{Formats: formats}
 	for i := range columns {
 		c := &columns[i]
 		w.description[i] = pgproto3.FieldDescription{

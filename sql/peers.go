@@ -5,21 +5,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/gateway/querystats"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/stream/notify"
 )
+
+// answerTimeout limits the time for which a request waits until this node has caught up with the schema or the
+// notifications.
+const answerTimeout = time.Second
 
 // Answer serves a request from another node. It is safe for concurrent use.
 func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	a := &peer.Answer{}
 	if r.Sessions || r.Transaction != "" {
-		for _, session := range s.allSessions() {
-			shown := session.activity.row(session.pid, &session.request)
+		for _, session := range s.openSessions() {
+			shown := session.activity.Row()
 			holds := r.Transaction != "" && shown.AdvisoryTransaction == r.Transaction
 			if r.Sessions || holds || shown.Transaction == r.Transaction {
 				shown.Ended = shown.Ended && !holds
@@ -37,7 +42,7 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		select {
 		case <-s.config.Catalog.PollNow():
 		case <-ctx.Done():
-		case <-time.After(catchUpTimeout):
+		case <-time.After(answerTimeout):
 		}
 	}
 	if r.Jobs {
@@ -50,19 +55,11 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		a.Progress = new(s.queue.Await(ctx, *r.Progress))
 	}
 	if r.QueueUsage {
-		ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
+		ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 		defer cancel()
 		a.QueueUsage = s.queue.Usage(ctx)
 	}
-	if r.Floor != nil {
-		s.answerFloor(ctx, r.Floor, a)
-	}
-	if r.IsOpen != 0 {
-		a.Found = s.outcomes.IsOpen(r.IsOpen)
-	}
-	if r.Window != nil {
-		a.Found = s.config.DB.CloseWindow(*r.Window)
-	}
+	s.cluster.AnswerTransactions(ctx, r, a)
 	if r.Budgets {
 		a.Budgets = s.budgets.Usage()
 	}
@@ -74,52 +71,6 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		s.signal(r, a)
 	}
 	return a
-}
-
-// members returns the nodes that have not been decommissioned, whether or not they are alive.
-func (s *Server) members() (ids []kvpb.NodeID) {
-	if s.config.Topology == nil {
-		return []kvpb.NodeID{s.config.Node}
-	}
-	for _, n := range s.config.Topology.Nodes() {
-		if n.Membership != "decommissioned" {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
-}
-
-// askOrExclude sends a request about a node's transactions from a timestamp on. If the node does not answer, it waits
-// until that can be excluded. The answer for a node that was excluded by the timestamp has only Found.
-func (s *Server) askOrExclude(
-	ctx context.Context, node kvpb.NodeID, r *peer.Request, at hlc.Timestamp,
-) (*peer.Answer, error) {
-	const pause = 250 * time.Millisecond
-	for {
-		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
-		switch {
-		case err != nil:
-			return nil, err
-		case excluded && !at.Less(since):
-			return &peer.Answer{Found: true}, nil
-		case excluded: // The session can retry this error by itself.
-			return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: since}
-		}
-		asking, cancel := context.WithTimeout(ctx, peer.Timeout)
-		a, err := s.peers.Ask(asking, node, r)
-		cancel()
-		if err == nil {
-			return a, nil
-		}
-		if err := s.config.Catalog.Exclude(ctx, node); err != nil {
-			return nil, err
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
 }
 
 // notifyPeers asks the other nodes, in the background, to refresh their catalog caches. The result is closed when they
@@ -179,10 +130,10 @@ func (s *Server) findBlockers(ids []kvpb.TxnID) (blockers []querystats.Party) {
 	}
 	delete(wanted, kvpb.TxnID{})
 	var open []querystats.Transaction
-	for _, session := range s.allSessions() {
-		for _, id := range session.activity.lockHolders() {
+	for _, session := range s.openSessions() {
+		for _, id := range session.activity.LockHolders() {
 			if wanted[id] {
-				open = append(open, session.observer.describeTransaction(id))
+				open = append(open, session.activity.DescribeTransaction(id))
 				delete(wanted, id)
 			}
 		}
@@ -191,7 +142,7 @@ func (s *Server) findBlockers(ids []kvpb.TxnID) (blockers []querystats.Party) {
 		var texts []string
 		for _, k := range t.Statements {
 			if text := s.statistics.Text(k); text != "" {
-				texts = append(texts, abbreviate(text, monitor.MaxShownStatement))
+				texts = append(texts, client.Abbreviate(text, monitor.MaxShownStatement))
 			}
 		}
 		t.Query = strings.Join(texts, "; ")
@@ -233,4 +184,27 @@ func (s *Server) signal(r *peer.Request, a *peer.Answer) {
 		return
 	}
 	session.Cancel()
+}
+
+// queuePeers implements notify.Peers.
+type queuePeers struct{ peer.Transport }
+
+func (p queuePeers) Await(ctx context.Context, node kvpb.NodeID, known notify.Progress) (notify.Progress, error) {
+	a, err := p.Ask(ctx, node, &peer.Request{Progress: &known})
+	if err != nil {
+		return notify.Progress{}, err
+	}
+	if a.Progress == nil {
+		return notify.Progress{}, pgerror.Newf(pgerror.Internal, "node %d has no notification queue", node)
+	}
+	return *a.Progress, nil
+}
+
+// exportedSnapshot returns a snapshot that a session of this node has exported, or nil if its transaction has ended.
+func (s *Server) exportedSnapshot(pid int32, id string) *peer.ExportedSnapshot {
+	session := s.session(pid)
+	if session == nil {
+		return nil
+	}
+	return session.activity.ExportedSnapshot(id)
 }

@@ -9,56 +9,40 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// rewoundFields lists, for each part, the fields of Session, transaction and types.Context that it restores.
-var rewoundFields = map[sessionPart]string{
-	portalPart{}: "portals",
-	transactionPart{}: `tx.state tx.kv tx.catalog tx.transactionModes tx.savepoints tx.statements tx.ranDDL audit
-		tx.showedTemporary tx.xid tx.recentXID tx.orderedXID tx.changed tx.guardsHistory tx.firstDraw tx.slow
-		tx.trackedXID
-		tx.lockedRows types.StatementTime types.TransactionTime types.ExpiryTime`,
-	advisoryPart{}:     "advisory",
-	constraintPart{}:   "tx.deferred",
-	notificationPart{}: "notifications",
-	largeObjectPart{}:  "tx.largeObjects",
-	settingsPart{}: `settings types.SettingsVersion types.Location types.DateStyle types.DateOrder types.IntervalStyle
-		types.ExtraFloatDigits types.ByteaEscape types.ClientEncoding types.Version`,
-	heldCursorPart{}: "portals",
-	preparedPart{}:   "prepared",
-	sequencePart{}:   "sequences tx.deferredChecks",
-	randomPart{}:     "types.Random",
-	dialectPart{}:    "dialect types.ZeroDates",
-}
-
-// otherFields lists the fields that no part restores, by the reason why that is right.
-var otherFields = map[string]string{
-	"does not change": `server client request pid secret counters memory schemaLimits functions callbacks tx.account
-		types.Clock types.session types.Abandoned types.Budget
-		budget types.Meter types.Warn types.Irreversible planner copier`,
-	"is a cache or a measurement": "identities observer activity account caches routines tx.snapshot",
-	"belongs to a running statement or call": `frame callers calls views tx.inRoutine tx.multiStatement tx.moreFollows
+// classifiedFields lists the fields of Session, and those of its fields kept, tx and types. They are grouped by the way in
+// which a rollback or a retry deals with them. See control.Mark.
+var classifiedFields = map[string]string{
+	"is restored": `kept.Settings kept.Statements kept.Portals kept.Advisory kept.Notifications kept.Sequences kept.Dialect
+		audit control tx.State tx.KV tx.Catalog tx.Modes tx.StartSettings tx.HasSavepoints tx.Statements tx.RanDDL
+		tx.ShowedTemporary tx.xid tx.recentXID tx.orderedXID tx.trackedXID tx.Changed tx.GuardsHistory tx.FirstDraw
+		tx.Slow tx.LockedRows tx.Deferred tx.DeferredChecks tx.LargeObjects
+		types.StatementTime types.TransactionTime types.ExpiryTime types.Random types.ZeroDates types.SettingsVersion
+		types.Location types.DateStyle types.DateOrder types.IntervalStyle types.ExtraFloatDigits types.ByteaEscape
+		types.ClientEncoding types.Version`,
+	"does not change": `server client request secret memory env guard utility copier host
+		tx.Cluster tx.Clock tx.DB tx.Logger tx.Manager tx.Peers tx.Request tx.Types tx.Notices tx.Activity tx.Advisory
+		tx.Settings tx.Scope tx.Dialect tx.Limits
+		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
+	"is a cache or a measurement": "observer activity account caches parameters views tx.snapshot",
+	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope
+		tx.Callers tx.routines tx.ChangingSchema tx.scanned tx.MultiStatement tx.MoreFollows
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
-	"decides on retries and rollbacks": `tx.start tx.attempt tx.replay tx.irreversible tx.retried tx.pipelined
-		tx.failedAt tx.undoErr`,
-	"prevents a retry when it changes":                            "features tx.continued tx.unused",
-	"only names the temporary schema, which the catalog restores": "temporary",
+	"decides on retries and rollbacks":                            "retrier tx.Unreplayable tx.Irreversible tx.Retried tx.Pipelined",
+	"is set in the same way by each attempt":                      "tx.NextModes",
+	"prevents a retry when it changes":                            "kept.States tx.atEnd tx.Continued tx.Unused",
+	"only names the temporary schema, which the catalog restores": "kept.Temporary",
 }
 
-// TestSessionStateIsClassified fails for a new field of the session, until a part restores it or there is a reason why
-// none needs to.
+// TestSessionStateIsClassified fails for a new field of the session, until a rewind restores it or there is a reason why
+// it need not.
 func TestSessionStateIsClassified(t *testing.T) {
 	var classified []string
-	for _, part := range transactionalParts {
-		classified = append(classified, strings.Fields(rewoundFields[part])...)
-	}
-	for _, part := range retriedParts {
-		classified = append(classified, strings.Fields(rewoundFields[part])...)
-	}
-	for _, fields := range otherFields {
+	for _, fields := range classifiedFields {
 		classified = append(classified, strings.Fields(fields)...)
 	}
 	var existing []string
 	for field := range reflect.TypeFor[Session]().Fields() {
-		if field.Name != "tx" && field.Name != "types" {
+		if !slices.Contains([]string{"kept", "tx", "types"}, field.Name) {
 			existing = append(existing, field.Name)
 			continue
 		}
@@ -68,7 +52,7 @@ func TestSessionStateIsClassified(t *testing.T) {
 	}
 	for _, name := range existing {
 		if !slices.Contains(classified, name) {
-			t.Errorf("the field %s is not classified; see rewind.go", name)
+			t.Errorf("the field %s is not classified; see session/control/rewind.go", name)
 		}
 	}
 	for _, name := range classified {

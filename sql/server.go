@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"net"
-	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -21,16 +20,24 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/gateway/admission"
 	"github.com/cairndb/cairn/sql/gateway/audit"
-	"github.com/cairndb/cairn/sql/gateway/outcome"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/gateway/querystats"
 	"github.com/cairndb/cairn/sql/gateway/rolebudget"
+	"github.com/cairndb/cairn/sql/host"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/client"
+	"github.com/cairndb/cairn/sql/session/control"
+	"github.com/cairndb/cairn/sql/session/observer"
+	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/plans"
+	"github.com/cairndb/cairn/sql/session/statement"
+	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/stream/notify"
+	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	_ "github.com/cairndb/cairn/sql/system/informationschema"
 	_ "github.com/cairndb/cairn/sql/system/pgcatalog"
 	"github.com/cairndb/cairn/sql/types/datetime"
@@ -88,13 +95,13 @@ type Config struct {
 	// AdmitStage is exec.ExchangeConfig.Admit.
 	AdmitStage func(context.Context) (release func(), _ error)
 	// Trace records traces of statements. It may be nil.
-	Trace TraceFunc
+	Trace observer.TraceFunc
 	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
 	// must be safe for concurrent use, and may be nil.
 	ObserveStatement, ObserveTransaction func(seconds float64)
 	// TakeCommitFault reports whether a client's commit must fail with the given fault, and if so counts the fault as
 	// injected. It must be safe for concurrent use. It is nil except in tests.
-	TakeCommitFault func(CommitFault) bool
+	TakeCommitFault func(control.CommitFault) bool
 }
 
 // Server is the SQL layer of a node. It owns the sessions and the state that they share, such as the statement cache
@@ -104,14 +111,12 @@ type Server struct {
 	memory      *limit.Memory
 	cacheMemory *limit.Memory // the part of memory for Session.caches
 	budgets     *rolebudget.Registry
-	plans       cache[planKey, *cachedPlan]
-	parsed      statementCache
+	plans       planning.Cache
+	parsed      statement.Cache
 	defaults    *settings.Values // the default settings
-	started     int64            // a timestamptz
+	info        host.ServerInfo
 	statements  atomic.Int64
-	xids        *catalog.TransactionIDs
-	outcomes    *outcome.Log
-	floors      sync.Map    // from a kvpb.NodeID to a uint64 below which that node gives out no transaction IDs
+	cluster     transaction.Cluster
 	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers   sync.WaitGroup
 	changes     *vacuum.Service
@@ -121,7 +126,6 @@ type Server struct {
 	planHistory *plans.Service
 	contention  *querystats.ContentionLog
 	ended       querystats.History
-	databases   monitor.Databases
 	exchange    *exec.Exchange // nil without Config.Peers
 	peers       peer.Cluster
 	features    *feature.Node
@@ -150,10 +154,15 @@ func NewServer(c Config) (*Server, error) {
 	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
-	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional(), c.Clock.Now())
-	s.outcomes = outcome.NewLog(outcome.Config{
-		DB: c.DB, Node: c.Node, Logger: c.Logger, IsOpenOn: s.isOpenOn, IsPrepared: s.isPrepared,
-	})
+	s.info = host.ServerInfo{
+		Version: c.Version, Started: s.now(), FollowerReadAge: c.FollowerReadAge,
+		AuthenticationRules: c.AuthenticationRules, IdentityMappings: c.IdentityMappings,
+	}
+	s.cluster = transaction.Cluster{
+		DB: c.DB, Manager: c.Catalog, Clock: c.Clock, Node: c.Node, Peers: &s.peers, Topology: c.Topology,
+		Logger: c.Logger,
+	}
+	s.cluster.Start()
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
 		queue.Peers = queuePeers{c.Peers}
@@ -177,7 +186,7 @@ func (s *Server) newMemory() *limit.Memory { return limit.NewMemory(s.config.Max
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
-	return s.config.Clock.TimeOfDay().UnixMicro() - datetime.EpochMicros
+	return datetime.TimestampOf(s.config.Clock.TimeOfDay())
 }
 
 // Sessions returns the number of open sessions.
@@ -221,8 +230,7 @@ func (s *Server) Close() {
 	s.notifiers.Wait()
 	s.contention.Close()
 	s.queue.Close()
-	s.outcomes.Close()
-	s.xids.Close()
+	s.cluster.Stop()
 }
 
 // Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles
@@ -244,35 +252,16 @@ func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, gro
 // read is feature.Node.Read with errors for a client.
 func (s *Server) read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {
 	if err := s.features.Read(ctx, names, fn); err != nil {
-		return clientError(err)
+		return client.Error(err)
 	}
 	return nil
-}
-
-// StartupSetting is a setting from the client's startup packet.
-type StartupSetting struct{ Name, Value string }
-
-// ConnectRequest describes the client of a new session. The user has already been authenticated.
-type ConnectRequest struct {
-	User, Database               string
-	Settings                     []StartupSetting
-	ClientAddress, ServerAddress netip.AddrPort
-	// SystemUser is "method:identity" if the client has proved its identity, and otherwise empty.
-	SystemUser string
-	// TLS describes the encryption of the connection, and is nil without one.
-	TLS *catalog.TLSInfo
-	// Replication is set if the client may also send the commands of the replication protocol.
-	Replication bool
-	// forJob is set for the session of a job, which has not logged in. User then grants nothing, and only decides who
-	// may see and signal the session.
-	forJob bool
 }
 
 // Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not
 // log in, 3D000 if the database does not exist, 42501 without the CONNECT privilege, 53300 if a connection limit is
 // reached, or the error of an invalid setting or of a login trigger.
-func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
-	session := newSession(s, r, client)
+func (s *Server) Connect(r client.Request, connection client.Connection) (*Session, error) {
+	session := newSession(s, r, connection)
 	if err := s.register(session); err != nil {
 		return nil, err
 	}
@@ -281,9 +270,9 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 		s.remove(session)
 		return nil, err
 	}
-	s.xids.Prepare()
-	session.counters.Sessions.Add(1)
-	if database.HasLoginTriggers() && !r.forJob {
+	s.cluster.PrepareIDs()
+	session.control.Counters.Sessions.Add(1)
+	if database.HasLoginTriggers() && !r.ForJob {
 		err = session.fireLoginTriggers()
 	}
 	if err != nil {
@@ -309,12 +298,12 @@ func (s *Server) register(session *Session) error {
 		// A process ID consists of 11 bits of the node ID and a 20-bit counter. It is unique in the cluster as long as
 		// node IDs are below 2,048, and is not reused soon.
 		s.lastPID = (s.lastPID + 1) & (1<<20 - 1)
-		session.pid = int32(s.config.Node&0x7ff)<<20 | s.lastPID
-		if _, taken := s.sessions[session.pid]; !taken && session.pid != 0 {
+		session.activity.PID = int32(s.config.Node&0x7ff)<<20 | s.lastPID
+		if _, taken := s.sessions[session.activity.PID]; !taken && session.activity.PID != 0 {
 			break
 		}
 	}
-	s.sessions[session.pid] = session
+	s.sessions[session.activity.PID] = session
 	return nil
 }
 
@@ -327,21 +316,45 @@ func (s *Server) session(pid int32) *Session {
 func (s *Server) remove(session *Session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.sessions[session.pid] == session {
-		delete(s.sessions, session.pid)
+	if s.sessions[session.activity.PID] == session {
+		delete(s.sessions, session.activity.PID)
 	}
-}
-
-func (s *Server) allSessions() []*Session {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	list := make([]*Session, 0, len(s.sessions))
-	for _, session := range s.sessions {
-		list = append(list, session)
-	}
-	return list
 }
 
 func errShuttingDown() error {
 	return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 }
+
+// startFeatures starts the services of the registered features.
+func (s *Server) startFeatures() {
+	s.starting.Add(1)
+	defer s.starting.Done()
+	c := &s.config
+	s.features = &feature.Node{
+		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
+		Admission: c.Admission, Peers: &s.peers, Topology: c.Topology, RangeSpans: s.rangeSpans,
+		SplitKeys: c.SplitKeys, Timeline: timeline.NewKeeper(c.DB),
+		Dial: c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection, RunCommand: s.runCommand,
+		Changes: &rowfeed.Source{
+			DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
+		},
+	}
+	s.features.Start()
+	s.changes = feature.ServiceOf[vacuum.Service](s.features)
+	s.planHistory = feature.ServiceOf[plans.Service](s.features)
+}
+
+// Features returns the node as features see it, which has their services.
+func (s *Server) Features() *feature.Node { return s.features }
+
+// rangeSpans divides a span into its ranges.
+func (s *Server) rangeSpans(ctx context.Context, span kvpb.Span) []exec.RangeSpan {
+	if s.config.RangeSpans == nil {
+		return []exec.RangeSpan{{Span: span}}
+	}
+	return s.config.RangeSpans(ctx, span)
+}
+
+// Notifications returns the number of notifications that the node's sessions have sent, and the number that have
+// reached its listeners.
+func (s *Server) Notifications() (sent, delivered int64) { return s.queue.Sent(), s.queue.Delivered() }

@@ -19,8 +19,8 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/gateway/backstop"
+	"github.com/cairndb/cairn/sql/session/control"
 )
 
 // Version is Cairn's release version. It is part of the source, so that it does not depend on how the binary is built.
@@ -97,7 +97,7 @@ type Config struct {
 	// FixedLeases is as in server.Config.
 	FixedLeases bool
 	// TakeCommitFault is as in sql.Config.
-	TakeCommitFault func(sql.CommitFault) bool
+	TakeCommitFault func(control.CommitFault) bool
 }
 
 // DefaultConfig returns the defaults.

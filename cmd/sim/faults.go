@@ -10,8 +10,8 @@ import (
 
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/control"
 )
 
 // FaultGroup is a group of faults that a user can select by its name.
@@ -103,11 +103,11 @@ const commitFaultOdds = 200
 
 // takeCommitFault implements sql.Config.TakeCommitFault. Because the server asks for UnknownCommitted after each commit
 // with writes, it also counts those.
-func (s *simulation) takeCommitFault(f sql.CommitFault) bool {
+func (s *simulation) takeCommitFault(f control.CommitFault) bool {
 	if !s.began.Load() {
 		return false
 	}
-	if f == sql.UnknownCommitted {
+	if f == control.UnknownCommitted {
 		s.statistics.Commits.Add(1)
 		s.wakeChecker() // The commit may be one within a procedure, which its client does not see.
 	}

@@ -25,7 +25,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/observer"
 )
 
 // Config configures a Tracer.
@@ -83,14 +83,14 @@ func (t *Tracer) Close() {
 }
 
 // Statements returns the hook for sql.Config.Trace, which is nil if tracing is disabled.
-func (t *Tracer) Statements() sql.TraceFunc {
+func (t *Tracer) Statements() observer.TraceFunc {
 	if t == nil {
 		return nil
 	}
 	return t.statement
 }
 
-func (t *Tracer) statement(ctx context.Context, text string) (context.Context, func(sql.TracedStatement)) {
+func (t *Tracer) statement(ctx context.Context, text string) (context.Context, func(observer.TracedStatement)) {
 	traced, sampled := ctx, rand.Float64() < t.rate
 	// Clients pass their trace context in a comment, as specified by sqlcommenter.
 	if _, rest, found := strings.Cut(text, parentKey+"='"); found {
@@ -104,7 +104,7 @@ func (t *Tracer) statement(ctx context.Context, text string) (context.Context, f
 		return ctx, nil
 	}
 	traced, span := t.tracer.Start(traced, "statement", trace.WithSpanKind(trace.SpanKindServer))
-	return traced, func(s sql.TracedStatement) {
+	return traced, func(s observer.TracedStatement) {
 		span.SetAttributes(attribute.String("db.system.name", "cairn"), attribute.String("db.namespace", s.Database),
 			attribute.String("db.query.text", s.Text), attribute.String("user.name", s.User),
 			attribute.Int64("cairn.queryid", s.QueryID), attribute.Int64("cairn.rows", s.Rows),

@@ -76,8 +76,8 @@ type SessionState interface {
 	AuditAccess(*Table, Access) error
 	// Notice sends a message to the client.
 	Notice(severity, code, message string)
-	// Settings returns the rows of pg_settings.
-	Settings() []Setting
+	// ShownSettings returns the rows of pg_settings.
+	ShownSettings() []Setting
 	// Activity returns the rows of pg_stat_activity from all reachable nodes.
 	Activity(context.Context) []Activity
 	// DatabaseStatistics returns this node's counters for a database.

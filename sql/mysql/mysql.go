@@ -16,6 +16,7 @@ package mysql
 
 import (
 	"github.com/cairndb/cairn/sql/mysql/mysqlbind"
+	_ "github.com/cairndb/cairn/sql/mysql/mysqlsession"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
 )

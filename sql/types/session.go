@@ -15,6 +15,8 @@ type SessionFunctions interface {
 	SequenceFunctions
 	SettingFunctions
 	ConnectionFunctions
+	TransactionFunctions
+	AdvisoryFunctions
 	ObjectFunctions
 	RoutineFunctions
 	NotificationFunctions
@@ -53,8 +55,6 @@ type SequenceFunctions interface {
 	// NextValue advances the sequence and returns its new value, or 2200H if it is exhausted. It may also allocate the
 	// values for the other rows of the call's batch.
 	NextValue(ctx context.Context, sequence OID, call Call) (int64, error)
-	// RowSecurityActive reports whether row-level security restricts the current user on a table.
-	RowSecurityActive(ctx context.Context, table OID) (bool, error)
 	// NextIdentity is NextValue for the default of an identity column, which needs no privilege on the sequence.
 	NextIdentity(ctx context.Context, sequence OID, call Call) (int64, error)
 	// CurrentValue returns the last value that NextValue returned for the sequence in this session, or 55000 if there
@@ -118,6 +118,30 @@ type ConnectionFunctions interface {
 	ServerAddress() netip.AddrPort
 	// CurrentQuery returns the query string that the client sent.
 	CurrentQuery() string
+	// AssumeSize sets reltuples and relpages of a table, except where the value is negative. It reports false for
+	// another kind of relation. The error is 42501 unless the user may maintain the table.
+	AssumeSize(ctx context.Context, schema, table string, rows float64, pages int64) (bool, error)
+	// TemporaryBytes returns the size of the files to which the node's queries have spilled.
+	TemporaryBytes() int64
+	// CancelBackend cancels the running statement of the session with the given process ID, and TerminateBackend ends
+	// that session. Both return false if there is no such session, and the caller then sends a warning.
+	CancelBackend(ctx context.Context, pid int32) (bool, error)
+	TerminateBackend(ctx context.Context, pid int32) (bool, error)
+	// AwaitTermination waits for a terminated session to end. If it does not in time, it warns and returns false.
+	AwaitTermination(ctx context.Context, pid int32, timeout time.Duration) (bool, error)
+	// BlockingPIDs returns the sessions, on any node, that block the given session: first the holders of the lock, then
+	// those ahead of it in the queue. The result is empty if the session is not waiting.
+	BlockingPIDs(ctx context.Context, pid int32) ([]int32, error)
+	// SafeSnapshotBlockers returns the sessions for whose transactions the DEFERRABLE one of the given session waits.
+	SafeSnapshotBlockers(ctx context.Context, pid int32) []int32
+	// Notice sends the client a message with the severity "NOTICE" or "WARNING".
+	Notice(severity, code, message string)
+	// RowSecurityActive reports whether row-level security restricts the current user on a table.
+	RowSecurityActive(ctx context.Context, table OID) (bool, error)
+}
+
+// TransactionFunctions supports the functions about transaction IDs and snapshots.
+type TransactionFunctions interface {
 	// TransactionID returns the transaction's number for xmin, assigning one if necessary.
 	TransactionID(ctx context.Context) (uint64, error)
 	// ShownTransactionID returns that number for txid_current, and ensures that all later ones are higher on every
@@ -130,33 +154,19 @@ type ConnectionFunctions interface {
 	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 40001 if a node has
 	// died or restarted since the transaction's snapshot, or no longer remembers that time.
 	CurrentSnapshot(ctx context.Context) (*Snapshot, error)
-	// AssumeSize sets reltuples and relpages of a table, except where the value is negative. It reports false for
-	// another kind of relation. The error is 42501 unless the user may maintain the table.
-	AssumeSize(ctx context.Context, schema, table string, rows float64, pages int64) (bool, error)
-	// TemporaryBytes returns the size of the files to which the node's queries have spilled.
-	TemporaryBytes() int64
 	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until
 	// the transaction ends.
 	ExportSnapshot(ctx context.Context) (string, error)
-	// CancelBackend cancels the running statement of the session with the given process ID, and TerminateBackend ends
-	// that session. Both return false if there is no such session, and the caller then sends a warning.
-	CancelBackend(ctx context.Context, pid int32) (bool, error)
-	TerminateBackend(ctx context.Context, pid int32) (bool, error)
-	// AwaitTermination waits for a terminated session to end. If it does not in time, it warns and returns false.
-	AwaitTermination(ctx context.Context, pid int32, timeout time.Duration) (bool, error)
-	// BlockingPIDs returns the sessions, on any node, that block the given session: first the holders of the lock, then
-	// those ahead of it in the queue. The result is empty if the session is not waiting.
-	BlockingPIDs(ctx context.Context, pid int32) ([]int32, error)
-	// SafeSnapshotBlockers returns the sessions for whose transactions the DEFERRABLE one of the given session waits.
-	SafeSnapshotBlockers(ctx context.Context, pid int32) []int32
+}
+
+// AdvisoryFunctions supports the functions for advisory locks.
+type AdvisoryFunctions interface {
 	// AdvisoryLock acquires an advisory lock. It returns false if l.Try is set and the lock is unavailable.
 	// AdvisoryUnlock releases a session-level lock, or warns and returns false if it is not held. AdvisoryUnlockAll
 	// releases all session-level locks.
 	AdvisoryLock(ctx context.Context, l AdvisoryLock) (bool, error)
 	AdvisoryUnlock(ctx context.Context, l AdvisoryLock) (bool, error)
 	AdvisoryUnlockAll(ctx context.Context)
-	// Notice sends the client a message with the severity "NOTICE" or "WARNING".
-	Notice(severity, code, message string)
 }
 
 // AdvisoryLock describes a request for an advisory lock.

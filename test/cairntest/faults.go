@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/control"
 )
 
 // Fault is a way in which a commit can fail.
@@ -20,10 +20,10 @@ const (
 	UnknownRolledBack
 )
 
-var serverFaults = map[Fault]sql.CommitFault{
-	SerializationFailure: sql.SerializationFailure,
-	UnknownCommitted:     sql.UnknownCommitted,
-	UnknownRolledBack:    sql.UnknownRolledBack,
+var serverFaults = map[Fault]control.CommitFault{
+	SerializationFailure: control.SerializationFailure,
+	UnknownCommitted:     control.UnknownCommitted,
+	UnknownRolledBack:    control.UnknownRolledBack,
 }
 
 // FailNextCommit makes the next commit of a client fail, on whichever node it happens. That may be a COMMIT, or the end
@@ -46,11 +46,11 @@ func (c *Cluster) FailNextCommit(f Fault) {
 // commitFaults is the queue of the faults that wait for a commit.
 type commitFaults struct {
 	mu      sync.Mutex
-	waiting []sql.CommitFault // guarded by mu
+	waiting []control.CommitFault // guarded by mu
 }
 
 // take implements sql.Config.TakeCommitFault.
-func (q *commitFaults) take(f sql.CommitFault) bool {
+func (q *commitFaults) take(f control.CommitFault) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.waiting) == 0 || q.waiting[0] != f {

@@ -235,8 +235,8 @@ type Session interface {
 
 // SessionOf returns the session of a context, or 55000 if there is none.
 func SessionOf(ctx *types.Context) (Session, error) {
-	if s, ok := ctx.Session().(Session); ok {
-		return s, nil
+	if host, ok := ctx.Session().(interface{ SessionDialect() any }); ok {
+		return host.SessionDialect().(Session), nil
 	}
 	return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "function cannot be called outside of a session")
 }

@@ -236,7 +236,7 @@ func settingRows(s *systemtable.Scan) error {
 	if s.Session == nil {
 		return nil
 	}
-	for _, x := range s.Session.Settings() {
+	for _, x := range s.Session.ShownSettings() {
 		s.Emit(types.String(x.Name), types.String(x.Value), systemtable.TextOrNull(x.Unit), types.String(x.Category),
 			types.String(x.Description), types.String(x.Context), types.String(x.VarType), types.String(x.Source),
 			types.String(x.Default), types.String(x.Reset), types.Bool(false), systemtable.TextOrNull(x.Minimum),

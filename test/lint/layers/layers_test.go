@@ -20,7 +20,7 @@ var layers = [][]string{
 	{"sql/settings", "sql/bulkio", "sql/jobs", "sql/stream"},
 	{"sql/schemachange"},
 	{"sql/gateway", "sql/feature"},
-	{"sql/vacuum", "sql/plpgsql", "sql/routine", "sql/session"},
+	{"sql/vacuum", "sql/session", "sql/routine", "sql/utility", "sql/host"},
 	{"sql/extension", "sql/mysql"},
 	{"sql", "pgwire"},
 	{"docs", "cmd", "test"},

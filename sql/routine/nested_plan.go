@@ -1,0 +1,234 @@
+package routine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/routine/plpgsql"
+	"github.com/cairndb/cairn/sql/session/planning"
+	"github.com/cairndb/cairn/sql/session/statement"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// nestedPlan is the plan of a nested statement. Unlike the node's plan cache, it stays valid in a transaction that has
+// changed the schema, as long as there is no further change. Migrations and functions that create temporary tables
+// would otherwise plan every statement in every iteration of a loop.
+type nestedPlan struct {
+	// Substitution lists the variables that the plan has as parameters.
+	bind.Substitution
+	cached *planning.Cached
+	// environment is the one in which the plan was made, and generation is the last routineCache.generation at which it
+	// was found to be valid.
+	environment planEnvironment
+	generation  uint64
+	// rowType describes the result rows, or is nil if the statement returns none.
+	rowType *types.T
+	// idle holds the operators of finished executions. There are several after a recursion.
+	idle []*planRun
+
+	// simple is set for an expression that needs no query. Its result has the type valueType. volatile is set if it
+	// calls a volatile function, and borrows if it keeps no reference to the arrays that it reads.
+	simple            *exec.RowExpression
+	valueType         *types.T
+	volatile, borrows bool
+}
+
+// planRun holds the operators and buffers of one run of a nestedPlan.
+type planRun struct {
+	executable *exec.Prepared
+	env        exec.Env
+	row        []types.Datum
+}
+
+// maxIdleRuns limits the operators that a plan keeps after a recursion.
+const maxIdleRuns = 8
+
+// isValid reports whether a plan, which may be nil, can run with the current schema, settings and variables.
+func (p *nestedPlan) isValid(rn *Runner, v bind.Variables, want *types.T) bool {
+	if p == nil || p.Inline || p.cached.Plan.ReadsHistory || (p.Result == nil) != (want == nil) ||
+		want != nil && !sameVariableType(p.Result, want) {
+		return false
+	}
+	if rn.refreshEnvironment(); p.generation != rn.cache.generation && !p.suits(rn) {
+		return false
+	}
+	p.generation, p.Result = rn.cache.generation, want
+	for i := range p.References {
+		if _, t, err := v.Read(&p.References[i]); err != nil || !sameVariableType(t, p.Types[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// suits reports whether the plan is valid in the session's current environment.
+func (p *nestedPlan) suits(rn *Runner) bool {
+	c, made, now := p.cached, &p.environment, &rn.cache.environment
+	// A plan without an epoch depends on something that only lasts for its transaction, such as the value of 'now'.
+	if made.schema != now.schema || made.authority != now.authority ||
+		c.Plan.Epoch == 0 && made.transaction != now.transaction {
+		return false
+	}
+	unchanged := made.settings == now.settings && made.temporary == now.temporary
+	sameNames := unchanged || c.Names == rn.Scope.CurrentBinding()
+	return sameNames && rn.Planner.SuitsSettings(c) && rn.Planner.StatisticsAreCurrent(c)
+}
+
+// sameVariableType reports whether a plan for values of one type serves for those of the other.
+func sameVariableType(a, b *types.T) bool {
+	return a == b || a.Equal(b) && a.DeclaredOID() == b.DeclaredOID() &&
+		slices.EqualFunc(a.Fields, b.Fields, func(f, g types.Field) bool {
+			return f.Name == g.Name && sameVariableType(f.Type, g.Type)
+		})
+}
+
+// readVariables stores the values of the plan's parameters. It returns false if the plan does not suit them.
+func (p *nestedPlan) readVariables(v bind.Variables, values []types.Datum) bool {
+	for i := range p.References {
+		d, t, err := v.Read(&p.References[i])
+		if err != nil || t != p.Types[i] && !sameVariableType(t, p.Types[i]) {
+			return false
+		}
+		if values[i].Set(d); t != p.Types[i] {
+			p.Types[i] = t
+		}
+	}
+	return true
+}
+
+// newPlan returns a plan that has yet to be bound. The statement of an EXECUTE runs once, so it is planned for the
+// actual values.
+func (n *nestedStatement) newPlan(v bind.Variables, want *types.T) *nestedPlan {
+	return &nestedPlan{Substitution: bind.Substitution{
+		Variables: v, Inline: n.source.Kind == plpgsql.Dynamic, Result: want, Part: n.part, Stored: n.stored,
+	}}
+}
+
+// finish completes a plan that has been bound as c.
+func (p *nestedPlan) finish(rn *Runner, c *planning.Cached) {
+	rn.refreshEnvironment()
+	p.cached, p.environment, p.generation, p.Variables = c, rn.cache.environment, rn.cache.generation, nil
+	if c.Plan.Epoch != 0 {
+		p.environment.transaction = nil
+	}
+	if columns := c.ResultColumns(); columns != nil {
+		p.rowType = planning.RowTypeOf(columns)
+	}
+	if !p.Inline && !c.Plan.ReadsHistory {
+		rn.grow(c.Plan.Bytes)
+	}
+}
+
+// planSimple plans an expression that needs no query. It returns nil for any other expression.
+func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want *types.T) (*nestedPlan, error) {
+	rn := n.runner
+	p := n.newPlan(v, want)
+	if err := rn.Tx.OpenSchema(ctx); err != nil {
+		return nil, err
+	}
+	before := rn.Tx.Catalog.SchemaVersion()
+	rn.Planner.Substitution = &p.Substitution
+	binding := rn.Planner.BindContext(ctx, rn.Tx.Catalog, n.source.SQL, nil)
+	rn.Planner.Substitution = nil
+	value, bound, err := bind.SimpleExpression(binding, n.statements[0].AST)
+	if err != nil || value == nil {
+		return nil, err
+	}
+	if p.simple = exec.NewRowExpression(value, len(p.References)); p.simple == nil {
+		return nil, nil
+	}
+	p.finish(rn, rn.Planner.NewCachedPlan(bound))
+	p.environment.schema = before
+	p.valueType, p.volatile = value.Type(), plan.IsVolatile(value)
+	family := p.valueType.Family
+	p.borrows = family != types.ArrayFamily && family != types.TupleFamily &&
+		!plan.AnyCall(value, func(f *types.Bound) bool { return f.Routine != nil || f.RunsQueries })
+	return p, nil
+}
+
+// ensurePlan returns a valid plan for a query, a DML statement or a CALL, and takes the table locks that it needs.
+func (n *nestedStatement) ensurePlan(
+	ctx context.Context, statement parser.Node, v bind.Variables, want *types.T,
+) (*nestedPlan, error) {
+	rn := n.runner
+	if err := rn.Tx.OpenSchema(ctx); err != nil {
+		return nil, err
+	}
+	// Whether old rows may be read is decided during planning, and depends on the earlier statements.
+	if p := n.plan; p.isValid(rn, v, want) && p.simple == nil && !rn.Tx.GuardsHistory && !rn.Scope.Borrowed {
+		if ok, err := p.cached.Lock(ctx, rn.Tx.Catalog); ok || err != nil {
+			return p, err
+		}
+	}
+	p := n.newPlan(v, want)
+	before := rn.Tx.Catalog.SchemaVersion()
+	c, err := n.build(ctx, statement, &p.Substitution, nil)
+	if err != nil {
+		return nil, err
+	}
+	p.finish(rn, c)
+	// If the schema has changed during planning, the plan may reflect either version. It is good for this execution.
+	p.environment.schema, n.plan = before, p
+	return p, nil
+}
+
+// build plans the statement. values are the values of the variables for a custom plan, or nil.
+func (n *nestedStatement) build(
+	ctx context.Context, statement parser.Node, sub *bind.Substitution, values []types.Datum,
+) (*planning.Cached, error) {
+	rn := n.runner
+	rn.Planner.Substitution = sub
+	defer func() { rn.Planner.Substitution = nil }()
+	own := max(0, slices.IndexFunc(n.statements, func(s parser.Statement) bool { return s.AST == statement }))
+	source := &planning.Source{Text: n.source.SQL, Statement: n.statements[own]}
+	return rn.Planner.Plan(ctx, &planning.Request{Node: statement, Source: source, Values: values})
+}
+
+// takeRun returns operators for the plan, with the current values of the variables as their parameters.
+func (p *nestedPlan) takeRun(ctx context.Context, rn *Runner, v bind.Variables) (e *planRun, err error) {
+	if last := len(p.idle) - 1; last >= 0 {
+		e, p.idle = p.idle[last], p.idle[:last]
+	} else {
+		e = &planRun{}
+		if e.executable, err = exec.Prepare(ctx, rn.Memory, p.cached.Plan); err != nil {
+			return nil, err
+		}
+		if e.env.Parameters = make([]types.Datum, len(p.References)); p.rowType != nil {
+			e.row = make([]types.Datum, len(p.rowType.Fields))
+		}
+	}
+	p.readVariables(v, e.env.Parameters)
+	return e, nil
+}
+
+// putRun keeps the operators of a finished execution, unless they hold on to much memory.
+func (p *nestedPlan) putRun(e *planRun) {
+	const maxBytes = 1 << 20
+	if len(p.idle) < maxIdleRuns && e.executable.Bytes()+statement.ParameterBytes(e.env.Parameters) <= maxBytes {
+		clear(e.row)
+		e.env = exec.Env{Parameters: e.env.Parameters}
+		p.idle = append(p.idle, e)
+	}
+}
+
+// customPlan returns the operators of a plan for the current values of the variables, or those of the generic plan if
+// that is good enough. See sessionPlanner.customPlan.
+func (n *nestedStatement) customPlan(
+	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables, e *planRun,
+) (*exec.Prepared, error) {
+	if !p.cached.WantsCustomPlan() || len(p.References) == 0 || p.cached.Plan.ReadsHistory {
+		return e.executable, nil
+	}
+	sub := p.Substitution
+	sub.Variables = v
+	custom, err := n.build(ctx, statement, &sub, e.env.Parameters)
+	if err != nil || !n.runner.Planner.DiffersFromGeneric(ctx, p.cached, custom) ||
+		len(sub.References) > len(p.References) {
+		return e.executable, err
+	}
+	return exec.Prepare(ctx, n.runner.Memory, custom.Plan)
+}

@@ -1,0 +1,262 @@
+// Package advisory counts the advisory locks of a session, and releases them at the end of their transaction or
+// session. The locks themselves belong to a KV transaction of their own (txn.SessionLocks).
+package advisory
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/gateway/peer"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Locks tracks a session's advisory locks. As in PostgreSQL, a lock can be acquired several times, for the
+// session or for the transaction, and is held until every acquisition has been released. The locks themselves are held
+// by kvLocks, outside the session's transaction.
+type Locks struct {
+	DB      *txn.DB
+	Account *limit.Account
+
+	// Terminate ends the session. It is called, from any goroutine, if session-level locks have been lost.
+	Terminate func(*pgerror.Error)
+
+	bytes int64 // the memory charged for held and recent
+	// recent lists the acquisitions of the current transaction in the order of their serial numbers, except those of a
+	// transaction-level lock that it already had.
+	recent []advisoryHold
+	serial int64 // the serial number of the latest acquisition
+
+	// mu guards changes of the following fields, and reads by other goroutines than the session's.
+	mu         sync.Mutex
+	kvLocks    *txn.SessionLocks // nil before the first lock
+	held       map[catalog.AdvisoryLock]advisoryCount
+	forSession int64 // the sum of advisoryCount.session
+}
+
+// advisoryCount counts the acquisitions of an advisory lock.
+type advisoryCount struct{ session, transaction int64 }
+
+// advisoryHold is one acquisition of an advisory lock.
+type advisoryHold struct {
+	lock        catalog.AdvisoryLock
+	transaction bool // released at the end of the transaction
+	serial      int64
+}
+
+// advisoryHoldBytes is the memory of an advisoryHold, with the spare capacity of its slice.
+const advisoryHoldBytes = 64
+
+func advisoryKey(l catalog.AdvisoryLock) []byte {
+	return keys.Advisory(uint32(l.Database), l.Form, l.Number)
+}
+
+// Confirm returns an error if the session has lost its advisory locks because its node was unreachable.
+func (a *Locks) Confirm(ctx context.Context) error {
+	if len(a.held) == 0 {
+		return nil
+	}
+	err := a.kvLocks.Confirm(ctx)
+	if txn.IsLockLost(err) {
+		return a.explainLoss(err)
+	}
+	return err
+}
+
+// explainLoss terminates the session if any of its lost locks was a session-level one, because the client would go on as
+// if it still held that. It then returns the reason, and otherwise err. It is safe for concurrent use.
+func (a *Locks) explainLoss(err error) error {
+	a.mu.Lock()
+	lost := a.forSession
+	a.mu.Unlock()
+	if lost == 0 {
+		return err
+	}
+	e := pgerror.New(pgerror.AdminShutdown, "terminating connection because its advisory locks were lost").
+		WithDetail("The node was unreachable for so long that the locks expired.")
+	a.Terminate(e)
+	return e
+}
+
+// Acquire counts an acquisition of a lock, for the session or for the transaction, and reports whether the session did
+// not hold the lock yet. It returns error 53200 without memory, and those of txn.SessionLocks.Acquire.
+func (a *Locks) Acquire(
+	ctx context.Context, lock catalog.AdvisoryLock, forTransaction bool, o txn.SessionLockOptions,
+) (isNew bool, _ error) {
+	if err := ctx.Err(); err != nil {
+		return false, err
+	}
+	if err := a.Account.Resize(&a.bytes, a.size()+advisoryLockBytes+advisoryHoldBytes); err != nil {
+		return false, err
+	}
+	if a.kvLocks == nil {
+		a.mu.Lock()
+		a.kvLocks = a.DB.NewSessionLocks(func() { _ = a.explainLoss(nil) })
+		a.held = map[catalog.AdvisoryLock]advisoryCount{}
+		a.mu.Unlock()
+	}
+	count, held := a.held[lock]
+	if !held {
+		err := a.kvLocks.Acquire(ctx, advisoryKey(lock), o)
+		if txn.IsLockLost(err) {
+			return false, a.explainLoss(err)
+		}
+		if err != nil {
+			return false, err
+		}
+		a.Protect(o.ClientTxn)
+	}
+	if !forTransaction || count.transaction == 0 {
+		a.serial++
+		a.recent = append(a.recent, advisoryHold{lock, forTransaction, a.serial})
+		a.add(ctx, lock, forTransaction, 1)
+	}
+	return !held, nil
+}
+
+// Release undoes one session-level acquisition of a lock. It returns false if there is none.
+func (a *Locks) Release(ctx context.Context, lock catalog.AdvisoryLock) bool {
+	if a.held[lock].session == 0 {
+		return false
+	}
+	if last := len(a.recent) - 1; last >= 0 && a.recent[last].lock == lock && !a.recent[last].transaction {
+		a.recent = a.recent[:last]
+	}
+	a.add(ctx, lock, false, -1)
+	return true
+}
+
+// ReleaseAll undoes all session-level acquisitions.
+func (a *Locks) ReleaseAll(ctx context.Context) {
+	_ = a.Confirm(ctx) // If it finds the locks lost, it terminates the session.
+	for lock, count := range a.held {
+		a.add(ctx, lock, false, -count.session)
+	}
+}
+
+// Protect lets a transaction commit only while the session's locks last.
+func (a *Locks) Protect(t *txn.Txn) {
+	if a.kvLocks != nil {
+		a.kvLocks.Protect(t)
+	}
+}
+
+// HoldsAny reports whether the session holds a lock.
+func (a *Locks) HoldsAny() bool { return len(a.held) > 0 }
+
+// HoldsForTransaction reports whether the session holds a transaction-level lock.
+func (a *Locks) HoldsForTransaction() bool {
+	return slices.ContainsFunc(a.recent, func(h advisoryHold) bool { return h.transaction })
+}
+
+// Latest returns the serial number of the latest acquisition, for ReleaseSince.
+func (a *Locks) Latest() int64 { return a.serial }
+
+// Holder returns the ID of the transaction that holds the locks, or zero. It is safe for concurrent use.
+func (a *Locks) Holder() kvpb.TxnID {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.kvLocks == nil {
+		return kvpb.TxnID{}
+	}
+	return a.kvLocks.Transaction()
+}
+
+func (a *Locks) size() int64 {
+	return int64(len(a.held))*advisoryLockBytes + int64(len(a.recent))*advisoryHoldBytes
+}
+
+// add changes the number of acquisitions of a lock, and releases it if none is left.
+func (a *Locks) add(ctx context.Context, lock catalog.AdvisoryLock, transaction bool, n int64) {
+	a.mu.Lock()
+	count := a.held[lock]
+	if transaction {
+		count.transaction += n
+	} else {
+		n = max(n, -count.session)
+		count.session, a.forSession = count.session+n, a.forSession+n
+	}
+	a.held[lock] = count
+	if count == (advisoryCount{}) {
+		delete(a.held, lock)
+	}
+	a.mu.Unlock()
+	if count == (advisoryCount{}) {
+		a.kvLocks.Release(ctx, advisoryKey(lock), lock.Shared)
+		a.Account.Trim(&a.bytes, a.size())
+	}
+}
+
+// ReleaseSince releases the transaction-level advisory locks that were acquired after the acquisition with the serial
+// number since. If all is set, it also releases the session-level locks acquired after it. That is needed before a
+// statement is retried, because the retry acquires them again. Zero stands for the start of the transaction.
+func (a *Locks) ReleaseSince(since int64, all bool) {
+	first := len(a.recent)
+	for first > 0 && a.recent[first-1].serial > since {
+		first--
+	}
+	if first == len(a.recent) {
+		return
+	}
+	kept := a.recent[:first] // A later retry must still find the session-level acquisitions.
+	for _, h := range a.recent[first:] {
+		if all || h.transaction {
+			a.add(context.Background(), h.lock, h.transaction, -1)
+		} else {
+			kept = append(kept, h)
+		}
+	}
+	a.recent = kept
+	a.Account.Trim(&a.bytes, a.size())
+}
+
+// EndTransaction releases the transaction-level locks, and forgets when the others were acquired.
+func (a *Locks) EndTransaction() {
+	if a.recent != nil {
+		a.ReleaseSince(0, false)
+		a.recent = nil
+		a.Account.Trim(&a.bytes, a.size())
+	}
+}
+
+// Close releases all locks.
+func (a *Locks) Close() {
+	if a.kvLocks != nil {
+		a.kvLocks.Close(context.Background())
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.held, a.forSession = nil, 0
+	}
+}
+
+// Describe returns the ID of the transaction that holds the locks, and as many of them as pg_locks shows. The ID is
+// zero if there is none. It is safe for concurrent use.
+func (a *Locks) Describe() (holder kvpb.TxnID, locks []catalog.AdvisoryLock) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.kvLocks == nil {
+		return holder, nil
+	}
+	for lock := range a.held {
+		locks = append(locks, lock)
+		if len(locks) == peer.MaxLocks {
+			break
+		}
+	}
+	slices.SortFunc(locks, func(x, y catalog.AdvisoryLock) int {
+		return cmp.Or(bytes.Compare(advisoryKey(x), advisoryKey(y)),
+			cmp.Compare(monitor.AdvisoryMode(x), monitor.AdvisoryMode(y)))
+	})
+	return a.kvLocks.Transaction(), locks
+}
+
+// advisoryLockBytes estimates the size of an advisory lock.
+const advisoryLockBytes = 1024

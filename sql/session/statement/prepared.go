@@ -1,0 +1,474 @@
+// Package statement turns the SQL of a client into statements that are ready to run: it parses them, replaces their
+// literals by parameters, and keeps them with their plans and operators. That applies to prepared statements and to the
+// simple queries that a session repeats.
+package statement
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/activity"
+	"github.com/cairndb/cairn/sql/session/dialect"
+	"github.com/cairndb/cairn/sql/session/execution"
+	"github.com/cairndb/cairn/sql/session/planning"
+	"github.com/cairndb/cairn/sql/session/scope"
+	"github.com/cairndb/cairn/sql/session/transaction"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
+)
+
+// Prepared is a statement of one session: a named or unnamed prepared statement, or a statement of a simple query.
+type Prepared struct {
+	planning.Source
+	Name       string
+	Created    int64      // a timestamptz
+	serial     int64      // increases with each PREPARE, and is 0 for other statements
+	Declared   []*types.T // the parameter types that the client gave
+	Parameters []*types.T
+	Columns    []plan.ResultColumn // nil if the statement returns no rows
+	// SearchPath is the only search path under which EXECUTE may run the statement, or nil if any will do.
+	SearchPath *[]string
+	// Described is set once parameters and columns are known.
+	Described bool
+	// IsDDL is set once the statement has run as a schema change.
+	IsDDL bool
+	// GenericRuns and CustomRuns count the executions with the generic plan and with a custom plan.
+	GenericRuns, CustomRuns int64
+	// firstLiterals is plan.Plan.Literals of the statement's first plan, if the statement has a name.
+	firstLiterals map[plan.Literal]types.Datum
+	// QueryID identifies the statement in pg_stat_statements. It is 0 before the first execution.
+	QueryID int64
+
+	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
+	// parameters take their values from the literals of the running query.
+	template *statementEntry
+
+	Cached     *planning.Cached
+	discarded  bool           // DISCARD PLANS has run since cached was set
+	executable *exec.Prepared // the operators of cached
+	busy       bool           // a portal is using executable
+
+	// kept is set while Set holds the statement, either by name or in its cache of simple queries.
+	//
+	// The other fields are for memory accounting. treeBytes is the size of a prepared statement without its plan, and
+	// is 0 for a statement of a simple query. bytes is the amount charged to the session's account. idleBytes is the
+	// statement's share of Set.idleBytes.
+	kept                        bool
+	treeBytes, Bytes, idleBytes int64
+}
+
+// cacheText returns the text by which the plan cache identifies the statement.
+func (p *Prepared) cacheText() string {
+	if p.template != nil {
+		return p.template.key
+	}
+	return p.Statement.Text
+}
+
+// SourceBytes returns the size of a statement's syntax tree, of its parameter types and of the query string that it
+// keeps alive.
+func (p *Prepared) SourceBytes() int64 {
+	bytes := int64(len(p.Text) + 8*(len(p.Declared)+len(p.Parameters)))
+	if len(p.Text) <= planning.MaxCachedText {
+		return bytes + cachedTreeBytes(p.Statement.Text)
+	}
+	return bytes + statementBytes + p.Syntax.Grammar().TreeBytes(p.Statement.Text) - int64(len(p.Statement.Text))
+}
+
+// Set holds a session's prepared statements and its cache of simple queries, and accounts for their
+// memory.
+type Set struct {
+	Cache    *Cache
+	Account  *limit.Account
+	Caches   *limit.Account
+	Memory   *limit.Memory
+	Types    *types.Context
+	Settings *scope.Settings
+	Tx       *transaction.Transaction
+	Env      *execution.Environment
+	Planner  *planning.Planner
+	Dialect  dialect.Hooks
+
+	// Query is the query string that the client has sent, and QueryBytes is the memory charged for its syntax trees.
+	Query      string
+	QueryBytes int64
+	// Remaining holds the running statement of query and those after it, in the simple protocol.
+	Remaining []*Prepared
+	// Literals holds the fingerprint and the literals of query, in the simple protocol.
+	Literals postgres.Literals
+
+	bound  *Prepared            // the statement of the unnamed portal, or nil
+	byName map[string]*Prepared // "" is the unnamed statement
+	serial int64                // the serial number of the latest PREPARE
+	// simple holds the statements of simple queries by their key in the statement cache. key is scratch space.
+	simple map[string]cachedQuery
+	key    []byte
+	// idleBytes is the size of the plans and operators that trimIdle can drop. idleCharged is its value after the
+	// last request.
+	idleBytes, idleCharged int64
+}
+
+// Find returns a prepared statement, or error 26000.
+func (ss *Set) Find(name []byte) (*Prepared, error) {
+	if p := ss.byName[string(name)]; p != nil {
+		return p, nil
+	}
+	if len(name) == 0 {
+		return nil, pgerror.New(pgerror.InvalidSQLStatementName, "unnamed prepared statement does not exist")
+	}
+	return nil, Undefined(string(name))
+}
+
+// Add registers a prepared statement under its name, replacing any other of that name.
+func (ss *Set) Add(p *Prepared) error {
+	p.kept, p.treeBytes = true, int64(len(p.Name))+p.SourceBytes()
+	if err := ss.charge(p, p.Cached); err != nil {
+		return err
+	}
+	ss.Remove(p.Name)
+	if ss.byName == nil {
+		ss.byName = map[string]*Prepared{}
+	}
+	ss.byName[p.Name] = p
+	return nil
+}
+
+// Remove removes a prepared statement, if it exists.
+func (ss *Set) Remove(name string) {
+	p := ss.byName[name]
+	if p == nil {
+		return
+	}
+	delete(ss.byName, name)
+	if ss.bound != p {
+		ss.Account.Release(&p.Bytes)
+	}
+	ss.idleBytes -= p.idleBytes
+	p.kept, p.treeBytes, p.idleBytes = false, 0, 0
+	if !p.busy {
+		p.executable = nil // The replay log may keep the statement alive.
+	}
+}
+
+// removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.
+func (ss *Set) removeNamed() {
+	for name := range ss.byName {
+		if name != "" {
+			ss.Remove(name)
+		}
+	}
+}
+
+// SetPlan makes c the generic plan of p. It returns error 0A000 if the result columns differ from those that the client
+// was told.
+func (ss *Set) SetPlan(p *Prepared, c *planning.Cached) error {
+	columns := c.ResultColumns()
+	if p.Described && !SameColumns(p.Columns, columns) {
+		return ResultTypeChanged()
+	}
+	if err := ss.charge(p, c); err != nil {
+		return err
+	}
+	p.Parameters, p.Columns, p.Described = c.Plan.Parameters, columns, true
+	if p.Cached == nil || p.Cached.Plan != c.Plan {
+		p.executable = nil
+		p.busy = false
+	}
+	p.Cached, p.discarded = c, false
+	return nil
+}
+
+// charge charges the memory of a prepared statement with the given plan, which may be nil.
+func (ss *Set) charge(p *Prepared, c *planning.Cached) error {
+	if p.treeBytes == 0 {
+		return nil
+	}
+	bytes := p.treeBytes
+	if c != nil {
+		bytes += c.Plan.Bytes
+	}
+	return ss.Account.Resize(&p.Bytes, bytes)
+}
+
+// noteIdle updates idleBytes after an execution of p has finished, because its operators stay cached for the next
+// execution. The size includes the parameter values of the finished execution, which the operators still refer to.
+func (ss *Set) noteIdle(p *Prepared, parameters []types.Datum) {
+	if !p.kept {
+		return
+	}
+	bytes := p.executable.Bytes() + ParameterBytes(parameters)
+	if p.treeBytes == 0 { // The statement belongs to a cached simple query, whose plan is not charged elsewhere.
+		bytes += p.executable.Plan().Bytes
+	}
+	ss.idleBytes += bytes - p.idleBytes
+	p.idleBytes = bytes
+}
+
+// trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes, or if they cannot be
+// charged to caches. No statement may be running.
+func (ss *Set) trimIdle(caches *limit.Account) {
+	if ss.idleBytes <= maxIdleBytes && caches.Resize(&ss.idleCharged, ss.idleBytes) == nil {
+		return
+	}
+	caches.Release(&ss.idleCharged)
+	clear(ss.simple)
+	for _, p := range ss.byName {
+		p.idleBytes = 0
+		if !p.busy {
+			p.executable = nil
+		}
+	}
+	ss.idleBytes = 0
+}
+
+// DiscardPlans implements DISCARD PLANS.
+func (ss *Set) DiscardPlans() {
+	for _, p := range ss.byName {
+		if !p.busy {
+			p.executable = nil
+		}
+		// A portal may be running the statement, if DISCARD comes from a function, so its plan is only marked as stale.
+		p.discarded = true
+	}
+	clear(ss.simple)
+}
+
+// findSimple looks up a simple query in the session's cache, by the fingerprint and literals in l. It returns false if
+// the query is not cached or if a portal is still using one of its statements.
+func (ss *Set) findSimple(text string, l *postgres.Literals) ([]*Prepared, bool) {
+	known, ok := ss.simple[string(l.Fingerprint)]
+	if ok && known.list == nil {
+		ss.key = appendFixed(append(ss.key[:0], l.Fingerprint...), text, l, known.fixed)
+		known, ok = ss.simple[string(ss.key)]
+	}
+	return known.list, ok && !slices.ContainsFunc(known.list, func(p *Prepared) bool { return p.busy })
+}
+
+// addSimple caches the statements of a simple query, whose entry in the statement cache is e.
+func (ss *Set) addSimple(text string, l *postgres.Literals, e *statementEntry, list []*Prepared) {
+	if ss.simple == nil || len(ss.simple) >= maxCachedQueries {
+		ss.simple = map[string]cachedQuery{}
+	}
+	if len(e.fixed) > 0 {
+		ss.simple[string(l.Fingerprint)] = cachedQuery{fixed: e.fixed}
+	}
+	ss.simple[e.key] = cachedQuery{list: list}
+	ss.idleBytes += cachedTreeBytes(text)
+	for _, p := range list {
+		p.kept = len(list) <= maxKeptStatements
+	}
+}
+
+// RunDeallocate runs DEALLOCATE.
+func (ss *Set) RunDeallocate(n *parser.Deallocate) (string, error) {
+	if n.Name == "" {
+		ss.removeNamed()
+		return "DEALLOCATE ALL", nil
+	}
+	if ss.byName[n.Name] == nil {
+		return "", Undefined(n.Name)
+	}
+	ss.Remove(n.Name)
+	return "DEALLOCATE", nil
+}
+
+func Duplicate(name string) error {
+	return pgerror.Newf(pgerror.DuplicatePreparedStatement, "prepared statement \"%s\" already exists", name)
+}
+
+func Undefined(name string) error {
+	return pgerror.Newf(pgerror.InvalidSQLStatementName, "prepared statement \"%s\" does not exist", name).
+		WithOrigin(pgerror.MissingStatement)
+}
+
+// AddFromSQL is add for the statement of a PREPARE, which must have been described.
+func (ss *Set) AddFromSQL(p *Prepared) error {
+	ss.serial++
+	p.serial, p.Statement.Parameters = ss.serial, len(p.Parameters)
+	return ss.Add(p)
+}
+
+// Latest returns the serial number of the latest PREPARE, for RemoveSince.
+func (ss *Set) Latest() int64 { return ss.serial }
+
+// RemoveSince removes the statements that PREPARE has created after the one with the given serial number.
+func (ss *Set) RemoveSince(serial int64) {
+	if ss.serial == serial {
+		return
+	}
+	for name, p := range ss.byName {
+		if p.serial > serial {
+			ss.Remove(name)
+		}
+	}
+}
+
+// Named returns a prepared statement, or nil. "" is the unnamed statement.
+func (ss *Set) Named(name string) *Prepared { return ss.byName[name] }
+
+// DiscardAll removes all statements except the unnamed one.
+func (ss *Set) DiscardAll() {
+	ss.removeNamed()
+	clear(ss.simple)
+}
+
+// TakeOperators returns operators for the generic plan of p. If shared is set, they are those that p caches, and the
+// caller must call ReturnOperators when it has stopped them. It returns the errors of exec.Prepare.
+func (ss *Set) TakeOperators(ctx context.Context, p *Prepared) (_ *exec.Prepared, shared bool, err error) {
+	if p.busy {
+		own, err := exec.Prepare(ctx, ss.Memory, p.Cached.Plan)
+		return own, false, err
+	}
+	if p.executable == nil {
+		if p.executable, err = exec.Prepare(ctx, ss.Memory, p.Cached.Plan); err != nil {
+			return nil, false, err
+		}
+	}
+	p.busy = true
+	return p.executable, true, nil
+}
+
+// ReturnOperators ends the use of shared operators, which have run with the given parameter values.
+func (ss *Set) ReturnOperators(p *Prepared, operators *exec.Prepared, parameters []types.Datum) {
+	if p.executable == operators {
+		p.busy = false
+		ss.noteIdle(p, parameters)
+	}
+}
+
+// BindUnnamed keeps p charged while the unnamed portal uses it, even if it is removed meanwhile. A named portal is
+// charged for its statement instead. p is nil when the unnamed portal is closed.
+func (ss *Set) BindUnnamed(p *Prepared) {
+	if old := ss.bound; old != nil && !old.kept {
+		ss.Account.Release(&old.Bytes)
+	}
+	ss.bound = p
+}
+
+// ForgetPlan drops the plan of a statement that is not cached. A query string may contain any number of statements, and
+// their plans must not accumulate.
+func (p *Prepared) ForgetPlan() {
+	if !p.kept {
+		p.Cached, p.executable = nil, nil
+	}
+}
+
+// EndQuery releases the memory of the client's message, and trims the caches. It drops a large query string, so that an
+// idle session does not retain it.
+func (ss *Set) EndQuery() {
+	ss.Account.Release(&ss.QueryBytes)
+	if len(ss.Query) > activity.MaxShownQuery {
+		ss.Query = ""
+	}
+	ss.trimIdle(ss.Caches)
+}
+
+// BindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments.
+func (ss *Set) BindExecute(ctx context.Context, n *parser.Execute) (*Prepared, *bind.Arguments, error) {
+	p := ss.Named(n.Name)
+	if p == nil || n.Name == "" {
+		return nil, nil, Undefined(n.Name)
+	}
+	if p.Statement.AST == nil || !p.Planned() {
+		return nil, nil, pgerror.Unsupported("EXECUTE of this statement")
+	}
+	if p.SearchPath != nil && !slices.Equal(*p.SearchPath, ss.Settings.Current.SearchPath) {
+		return nil, nil, pgerror.Unsupported("EXECUTE in another database than that of the PREPARE").
+			WithHint("Return to that database with USE, or prepare the statement again.")
+	}
+	if len(n.Arguments) != len(p.Parameters) {
+		return nil, nil, pgerror.Newf(pgerror.Syntax,
+			"wrong number of parameters for prepared statement \"%s\"", n.Name).
+			WithDetail("Expected %d parameters but got %d.", len(p.Parameters), len(n.Arguments))
+	}
+	arguments, bytes := &bind.Arguments{}, int64(0)
+	for i, a := range n.Arguments {
+		t := ss.Planner.CurrentType(p.Parameters[i])
+		d, err := ss.evaluate(ctx, a, t)
+		if err == nil {
+			err = ss.Types.ReserveFor(d, &bytes)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		arguments.Add(d, t)
+	}
+	return p, arguments, nil
+}
+
+// evaluate computes an argument of EXECUTE as a value of type t.
+func (ss *Set) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
+	if v, ok := e.(*parser.Variable); ok { // A user variable has no static type, so it is converted through text.
+		d, from, err := ss.Dialect.Variable(v)
+		if err != nil || d.Null {
+			return d, err
+		}
+		return types.Parse(ss.Types, t, from.Text(ss.Types, d))
+	}
+	ss.Tx.Open()
+	scalar, _, err := bind.TableExpression(ss.Planner.BindContext(ctx, ss.Tx.Catalog, ss.Query, nil), nil, e, t,
+		"EXECUTE parameters")
+	if err != nil {
+		return types.Datum{}, err
+	}
+	scalar, err = bind.DomainOf(ss.Planner.BindContext(ctx, ss.Tx.Catalog, ss.Query, nil), scalar, t)
+	if err != nil {
+		return types.Datum{}, err
+	}
+	env := ss.Env.New(nil)
+	return exec.EvalScalar(ctx, env, scalar)
+}
+
+// IsParameterized reports whether the statement serves all queries with its fingerprint, whatever their literals are.
+func (p *Prepared) IsParameterized() bool { return p.template != nil }
+
+// RetainedBytes returns the memory that a reference to the statement will keep alive beyond what is charged for it.
+func (p *Prepared) RetainedBytes() int64 {
+	isUnnamed := p.Name == "" && p.treeBytes > 0 // The next Parse replaces it.
+	if p.kept && !isUnnamed {
+		return 0
+	}
+	return p.SourceBytes()
+}
+
+// statementBytes estimates the size of a prepared statement, without its strings and its syntax tree.
+const statementBytes = 512
+
+// maxIdleBytes limits the plans and operators that a session caches for later executions.
+const maxIdleBytes = 8 << 20
+
+func ParameterBytes(parameters []types.Datum) (bytes int64) {
+	for _, d := range parameters {
+		bytes += types.DatumBytes + d.Size()
+	}
+	return bytes
+}
+
+// Shown returns the rows of pg_prepared_statements.
+func (ss *Set) Shown() []catalog.PreparedStatement {
+	var list []catalog.PreparedStatement
+	for name, p := range ss.byName {
+		if name == "" {
+			continue
+		}
+		one := catalog.PreparedStatement{Name: name, Statement: p.Text, Prepared: p.Created, FromSQL: p.serial > 0,
+			GenericPlans: p.GenericRuns, CustomPlans: p.CustomRuns}
+		for _, t := range p.Parameters {
+			one.Parameters = append(one.Parameters, t.DeclaredOID())
+		}
+		for _, c := range p.Columns {
+			one.Results = append(one.Results, c.Type.DeclaredOID())
+		}
+		list = append(list, one)
+	}
+	slices.SortFunc(list, func(a, b catalog.PreparedStatement) int { return strings.Compare(a.Name, b.Name) })
+	return list
+}
