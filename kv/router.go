@@ -244,16 +244,10 @@ func (r *Router) pause(ctx context.Context, b *backoff, cause error) error {
 	if now.After(b.end) {
 		return r.unavailable(cause)
 	}
-	timer := time.NewTimer(b.wait/2 + rand.N(b.wait))
-	defer timer.Stop()
+	wait := b.wait/2 + rand.N(b.wait)
 	waited := r.config.RetryTimeout - b.end.Sub(now)
 	b.wait = min(2*b.wait, max(failoverPause, waited/25), maxPause)
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return hlc.Sleep(ctx, wait)
 }
 
 func (r *Router) unavailable(cause error) error {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -68,12 +69,7 @@ func (l *login) pause(d time.Duration) error {
 		return nil
 	}
 	defer l.wait()()
-	select {
-	case <-time.After(d):
-		return nil
-	case <-l.ctx.Done():
-		return l.ctx.Err()
-	}
+	return hlc.Sleep(l.ctx, d)
 }
 
 // stalled returns how long the client has kept the server waiting in total, or 0 if the server is not waiting for it

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgproto3/v2"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/pgwire/identity"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -109,12 +110,10 @@ func (s *Server) throttled(ctx context.Context, client hba.Client, verify func()
 	if !allowed {
 		return false, tooManyFailures(client)
 	}
-	select {
-	case <-time.After(delay):
-		return outcome == nil, nil
-	case <-ctx.Done():
-		return false, ctx.Err()
+	if err := hlc.Sleep(ctx, delay); err != nil {
+		return false, err
 	}
+	return outcome == nil, nil
 }
 
 // logFailure logs the reason for a refusal, which the client is not told, unless err is nil. It returns err.

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -144,10 +145,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		default:
 			// The usual cause is a lack of file descriptors, which ends when other clients disconnect.
 			s.config.Logger.Warn("failed to accept a SQL connection", "error", err)
-			select {
-			case <-ctx.Done():
+			if hlc.Sleep(ctx, acceptPause) != nil {
 				return nil
-			case <-time.After(acceptPause):
 			}
 		}
 	}

@@ -258,12 +258,8 @@ func (s *Store) waitUntil(ctx context.Context, ts hlc.Timestamp) error {
 		if ahead < 0 || ts.IsEmpty() {
 			return nil
 		}
-		timer := time.NewTimer(min(ahead+time.Nanosecond, TickInterval))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return ctx.Err()
+		if err := hlc.Sleep(ctx, min(ahead+time.Nanosecond, TickInterval)); err != nil {
+			return err
 		}
 	}
 }

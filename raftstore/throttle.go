@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // pacer is a rate limiter for bytes that is shared by all of its callers. It allows short bursts.
@@ -43,14 +45,7 @@ func (p *pacer) wait(ctx context.Context, bytes int) error {
 		runtime.Gosched()
 		return ctx.Err()
 	}
-	timer := time.NewTimer(ahead)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return hlc.Sleep(ctx, ahead)
 }
 
 // pacedBytes is the number of bytes read between two calls of the pacer, which is well under a millisecond of work.

@@ -148,12 +148,7 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 			}
 			return err
 		}
-		timer := time.NewTimer(rand.N(wait))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-		}
+		_ = hlc.Sleep(ctx, rand.N(wait)) // If ctx has ended, the next attempt fails and is rolled back.
 		wait = min(2*wait, maxRetryWait)
 		t.Restart()
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -176,11 +177,9 @@ func waitEmpty(
 				break
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if hlc.Sleep(ctx, progressPause) != nil {
 			fmt.Fprintln(out, "Decommissioning continues. Run the command again to see its progress.")
 			return nil
-		case <-time.After(progressPause):
 		}
 		now, err := connection.Members(ctx, ids)
 		if err != nil {

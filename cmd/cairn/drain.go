@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -68,10 +69,8 @@ Without an ID, the node at --host is drained.
 				} else if status.Lagging+status.Leases == 0 || time.Now().After(deadline) {
 					return reportDrained(out, status)
 				}
-				select {
-				case <-cmd.Context().Done():
-					return cmd.Context().Err()
-				case <-time.After(drainPause):
+				if err := hlc.Sleep(cmd.Context(), drainPause); err != nil {
+					return err
 				}
 			}
 		},

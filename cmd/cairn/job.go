@@ -17,7 +17,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -99,7 +99,7 @@ func (c *adminClient) watch(ctx context.Context, id int64) error {
 		} else if err == nil {
 			reached = time.Now()
 		}
-		if jobs.Sleep(ctx, pause) != nil || time.Since(reached) > reconnectTimeout {
+		if hlc.Sleep(ctx, pause) != nil || time.Since(reached) > reconnectTimeout {
 			bar.clear()
 			return &node.HintError{
 				Err:  fmt.Errorf("stopped waiting for job %d: %v", id, cmp.Or(context.Cause(ctx), err)),

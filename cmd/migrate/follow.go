@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -151,7 +151,7 @@ func (m *migration) awaitCopy(ctx context.Context, tables []table) error {
 		const almost = 0.99 // The number of rows is an estimate.
 		m.ShowProgress("Copying rows", fmt.Sprintf("%d rows, %d of %d tables", s.copiedRows, s.ready, s.tables),
 			min(almost, float64(s.copiedRows)/float64(expected)))
-		if err := jobs.Sleep(ctx, pollInterval); err != nil {
+		if err := hlc.Sleep(ctx, pollInterval); err != nil {
 			return err
 		}
 	}
@@ -162,7 +162,7 @@ func (m *migration) catchUp(ctx context.Context) error {
 	// The commit of a message flushes the log, including the asynchronous commits before it.
 	var goal string
 	err := m.source.QueryRow(ctx, "SELECT pg_logical_emit_message(true, 'cairn migrate', '')::text").Scan(&goal)
-	for most := int64(1); err == nil; err = jobs.Sleep(ctx, pollInterval) {
+	for most := int64(1); err == nil; err = hlc.Sleep(ctx, pollInterval) {
 		var behind int64
 		var amount string
 		err := m.source.QueryRow(ctx, `SELECT behind, pg_size_pretty(behind) FROM pg_replication_slots,

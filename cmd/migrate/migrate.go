@@ -24,8 +24,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -157,7 +157,7 @@ func run(ctx context.Context, c Config, attempt func(*migration) error) error {
 			return err
 		}
 		m.say("Trying again after an error: %v", err)
-		_ = jobs.Sleep(ctx, time.Second) // The next attempt reports the interruption.
+		_ = hlc.Sleep(ctx, time.Second) // The next attempt reports the interruption.
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/feature/backup"
 	"github.com/cairndb/cairn/txn"
 )
@@ -21,7 +22,7 @@ func (n *Node) watchBackupSchedules() {
 	gaps := n.gauge("cairn_backup_archive_gaps", "Continuous archives with a gap that is open or ended within a day.")
 	n.run(func() {
 		var schedules []backup.Schedule
-		for pause(n.running, n.clock.InStep(scheduleCheckInterval)) {
+		for hlc.Sleep(n.running, n.clock.InStep(scheduleCheckInterval)) == nil {
 			// While the schedules cannot be read, the last known ones become overdue.
 			if current, err := n.readBackupSchedules(); err == nil {
 				schedules = current

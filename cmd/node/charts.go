@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/console/timeseries"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 const (
@@ -28,7 +29,7 @@ func (n *Node) recordCharts(ctx context.Context) {
 	}
 	n.run(func() { store.Persist(ctx, c.FS, path, c.ChartInterval, c.Logger) })
 	n.run(func() { store.Record(ctx, int(n.identity.Node), n.web.registry, c.ChartInterval) })
-	for sleep(ctx, n.clock.InStep(c.ChartInterval)) == nil {
+	for hlc.Sleep(ctx, n.clock.InStep(c.ChartInterval)) == nil {
 		live := slices.DeleteFunc(n.directory.Nodes(), func(s cluster.Status) bool { return !s.Live })
 		self := slices.IndexFunc(live, func(s cluster.Status) bool { return s.ID == n.identity.Node })
 		for i := 1; i <= min(chartCopies, len(live)-1); i++ {

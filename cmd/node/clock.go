@@ -53,7 +53,7 @@ func (n *Node) resumeClock(ctx context.Context) error {
 	n.time.Advance(resumed, nil)
 	if n.identity.Node == 1 && !stored.HasPeers { // The store has the only replica of the first range.
 		// It has no restart wait, so a system clock that was set back a little would hide its last commits.
-		if err := sleep(ctx, time.Duration(stored.Latest-n.time.Now())); err != nil {
+		if err := hlc.Sleep(ctx, time.Duration(stored.Latest-n.time.Now())); err != nil {
 			return err
 		}
 		voters.HasQuorum = func([]kvpb.NodeID) bool { return true }
@@ -159,7 +159,7 @@ func (n *Node) survey(ctx context.Context, asking *sync.Map, answered chan<- str
 			case answered <- struct{}{}:
 			default:
 			}
-			_ = sleep(ctx, surveyPause)
+			_ = hlc.Sleep(ctx, surveyPause)
 		})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // The sample workload gives the demo's console something to show. It is light, and its tables do not grow.
@@ -29,7 +31,7 @@ func runSampleWorkload(ctx context.Context, urls []string) (err error) {
 	var clients sync.WaitGroup
 	for _, url := range urls {
 		clients.Go(func() {
-			for pause(ctx, 10*samplePause) {
+			for hlc.Sleep(ctx, 10*samplePause) == nil {
 				_ = withConnection(ctx, url, transferRepeatedly) // Errors are expected, because the user stops nodes.
 			}
 		})
@@ -65,7 +67,7 @@ func createSampleSchema(ctx context.Context, conn *pgx.Conn) error {
 // transferRepeatedly moves money between accounts. It prefers low IDs, so that some ranges are hotter than others.
 func transferRepeatedly(ctx context.Context, conn *pgx.Conn) (err error) {
 	account := func() int { return int(rand.ExpFloat64()*sampleAccounts/4) % sampleAccounts }
-	for err == nil && pause(ctx, samplePause) {
+	for err == nil && hlc.Sleep(ctx, samplePause) == nil {
 		var batch pgx.Batch
 		from, to := account(), account()
 		batch.Queue("UPDATE sample.accounts SET balance = balance - 1 WHERE id = $1", from)
@@ -75,14 +77,4 @@ func transferRepeatedly(ctx context.Context, conn *pgx.Conn) (err error) {
 		}
 	}
 	return err
-}
-
-// pause waits for d, and returns false if ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 )
@@ -72,7 +73,7 @@ func (n *Node) awaitSpace() bool {
 		return false
 	}
 	n.engines.MarkFull()
-	return sleep(n.running, diskInterval/5) == nil
+	return hlc.Sleep(n.running, diskInterval/5) == nil
 }
 
 // storeFigures holds the store's metrics for gossip. They are collected in the background, because that can hang with

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 )
@@ -176,7 +177,7 @@ func (n *Node) followDrain() {
 			_ = n.sqlListener.Close() // Some load balancers check only whether the port is open.
 			close(n.clientsGone)
 		}
-		if final || sleep(n.running, drainStep) != nil {
+		if final || hlc.Sleep(n.running, drainStep) != nil {
 			return
 		}
 		previous = current

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/eventlog"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -100,7 +101,7 @@ func stateEvents(before, after *cluster.State, report func(eventlog.Event)) {
 func (n *Node) watchHealth(ctx context.Context) {
 	self, problem := n.identity.Node, ""
 	watch := livenessWatch{self: self, peers: map[kvpb.NodeID]*watchedPeer{}}
-	for sleep(ctx, n.clock.InStep(exchangeInterval)) == nil {
+	for hlc.Sleep(ctx, n.clock.InStep(exchangeInterval)) == nil {
 		previous := problem
 		problem = n.Health().Problem
 		if problem != previous && problem != "" {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/feature"
 )
@@ -27,7 +28,7 @@ func (t topology) FreeSpace(
 	defer cancel(nil)
 	watcher.Go(func() {
 		for ctx.Err() == nil && slices.Contains(peers(t).Nodes(), node) {
-			sleep(ctx, time.Second)
+			_ = hlc.Sleep(ctx, time.Second)
 		}
 		cancel(errors.New("the node is unreachable"))
 	})
@@ -65,7 +66,8 @@ func (n *Node) handleFreeSpace(ctx context.Context, r *feature.SpaceRequest) (*f
 			note("%d replicas are behind or were not collected, so try again", missed)
 		}
 		if n.engines.Full() {
-			sleep(ctx, 3*diskInterval) // Let watchDisk notice the space, so that the client's next write succeeds.
+			// Let watchDisk notice the space, so that the client's next write succeeds.
+			_ = hlc.Sleep(ctx, 3*diskInterval)
 		}
 		if n.engines.Full() {
 			note("the disk is still full")

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/rpc"
 )
 
@@ -151,7 +152,7 @@ func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, e
 			return nil, ctx.Err()
 		}
 		// The pause is random, so that competing candidates do not keep splitting the votes.
-		if err := sleep(ctx, rand.N(retryInterval)); err != nil {
+		if err := hlc.Sleep(ctx, rand.N(retryInterval)); err != nil {
 			return nil, err
 		}
 	}

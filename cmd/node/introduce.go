@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node/roster"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 )
@@ -74,7 +75,7 @@ func (n *Node) introduce(ctx context.Context) error {
 	}
 	if slices.ContainsFunc(members, func(s sighting) bool { return s.Greeting == nil }) {
 		// The gossip of a stranger of release 0.1.0 must arrive before its Raft messages can. See roster.Hosts.
-		if err := sleep(ctx, 2*exchangeInterval); err != nil {
+		if err := hlc.Sleep(ctx, 2*exchangeInterval); err != nil {
 			return err
 		}
 	}
@@ -116,7 +117,7 @@ func (n *Node) awaitConsent(ctx context.Context) ([]sighting, error) {
 			n.config.Logger.Warn("the node keeps its replicas stopped", "reason", obstacle,
 				"hint", "keep all stores, start the other nodes, and see "+objectionsFile+" in docs/how-to/recover.md")
 		}
-		if err := sleep(ctx, retryInterval); err != nil {
+		if err := hlc.Sleep(ctx, retryInterval); err != nil {
 			return nil, err
 		}
 	}
@@ -145,7 +146,7 @@ func (n *Node) awaitWitnesses(ctx context.Context) ([]sighting, error) {
 		if !n.hasMoved() && (slices.ContainsFunc(members, isServing) || !slices.ContainsFunc(peers, isMissing)) {
 			return members, nil
 		}
-		if err := sleep(ctx, witnessPause); err != nil {
+		if err := hlc.Sleep(ctx, witnessPause); err != nil {
 			return nil, err
 		}
 	}

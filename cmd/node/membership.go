@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node/roster"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
@@ -365,10 +366,8 @@ func (n *Node) exchange(ctx context.Context) {
 			n.tasks.Add(1)
 			go func() { defer n.tasks.Done(); n.exchangeWith(ctx, address) }()
 		}
-		select {
-		case <-ctx.Done():
+		if hlc.Sleep(ctx, n.clock.InStep(exchangeInterval)) != nil {
 			return
-		case <-time.After(n.clock.InStep(exchangeInterval)):
 		}
 	}
 }

@@ -575,10 +575,8 @@ func (n *Node) startServices(ctx context.Context) error {
 			n.config.Logger.Info("waiting for enough of the cluster's nodes", "error", err)
 			logged = true
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(retryInterval):
+		if err := hlc.Sleep(ctx, retryInterval); err != nil {
+			return err
 		}
 	}
 }

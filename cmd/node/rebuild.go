@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -82,7 +83,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 			c.Logger.Warn("the damaged store cannot be rebuilt yet", "error", err,
 				"hint", "start the other nodes; if a majority is permanently lost, see: cairn recover --help")
 		}
-		if err := sleep(ctx, retryInterval); err != nil {
+		if err := hlc.Sleep(ctx, retryInterval); err != nil {
 			return err
 		}
 	}

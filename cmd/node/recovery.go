@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node/roster"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
@@ -97,7 +98,7 @@ func (c Connection) PlanRecovery(ctx context.Context) (*Recovery, error) {
 			return nil, err
 		}
 		r, err := c.planRecovery(ctx, first)
-		if err == nil || time.Now().After(deadline) || sleep(ctx, retryInterval) != nil {
+		if err == nil || time.Now().After(deadline) || hlc.Sleep(ctx, retryInterval) != nil {
 			return r, err
 		}
 	}
@@ -180,7 +181,7 @@ func (c Connection) Recover(ctx context.Context, r *Recovery) error {
 			if err == nil && status.ID == r.ID {
 				break
 			}
-			if err := sleep(ctx, retryInterval); err != nil {
+			if err := hlc.Sleep(ctx, retryInterval); err != nil {
 				return hint(fmt.Errorf("node %d has accepted the plan, but it does not serve yet: %w", s.Node, err),
 					"look at its log; if ranges still lack a quorum, run the command again")
 			}
@@ -214,7 +215,7 @@ func (n *Node) handleReport(ctx context.Context, _ *reportRequest) (*reportRespo
 		if standing := n.greeter.standingObjections(); len(standing) > 0 {
 			return nil, fmt.Errorf("%s; run the command on that node", standing[0])
 		}
-		if err := sleep(ctx, witnessPause); err != nil {
+		if err := hlc.Sleep(ctx, witnessPause); err != nil {
 			return nil, err
 		}
 	}
@@ -252,7 +253,7 @@ func (n *Node) handleRecover(ctx context.Context, r *Recovery) (*recoverResponse
 	}
 	n.acceptedPlan = r.ID
 	n.run(func() {
-		if sleep(n.running, restartDelay) == nil {
+		if hlc.Sleep(n.running, restartDelay) == nil {
 			n.fail(recoveryConfirmed, &RestartError{Cause: fmt.Errorf("applying recovery plan %s", r.ID)})
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 )
@@ -15,7 +16,7 @@ const repairWarnInterval = 30 * time.Second
 // range directory nor any other range, because those may be the damaged ones.
 func (n *Node) repair(ctx context.Context) {
 	warnAt := time.Now().Add(repairWarnInterval)
-	for len(n.engines.Gaps()) > 0 && sleep(ctx, retryInterval) == nil {
+	for len(n.engines.Gaps()) > 0 && hlc.Sleep(ctx, retryInterval) == nil {
 		err := n.kv.FillGaps(ctx, n.askToRewrite)
 		if err != nil && time.Now().After(warnAt) {
 			warnAt = time.Now().Add(repairWarnInterval)

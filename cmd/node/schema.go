@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/feature/ttl"
@@ -18,7 +19,7 @@ const schemaInterval = 5 * time.Second
 func (n *Node) followSchema(ctx context.Context) {
 	var known uint64
 	followers := n.sql.Features().SchemaFollowers()
-	for pause := time.Duration(0); sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
+	for pause := time.Duration(0); hlc.Sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
 		attempt, cancel := context.WithTimeout(ctx, schemaInterval)
 		descriptors, epoch, err := n.catalog.DescriptorsIfChanged(attempt, known)
 		if err != nil {

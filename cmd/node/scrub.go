@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/raftstore"
@@ -136,7 +137,7 @@ func (c Connection) Scrub(ctx context.Context, id kvpb.NodeID, report ScrubProgr
 			stuck := fmt.Errorf("the scrub of node %d has made no progress for %s: %s", id, scrubPatience, state)
 			return hint(errors.Join(stuck, err), "see the node's log, and run the command again")
 		}
-		if err := sleep(ctx, scrubPollInterval); err != nil {
+		if err := hlc.Sleep(ctx, scrubPollInterval); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -52,7 +53,7 @@ func (n *Node) watchSpeed(ctx context.Context) {
 		var sample cluster.Delays
 		if len(peers) > 0 && n.config.ProcessorWait == nil {
 			sample.Processor = measureProcessorWait(ctx)
-		} else if sleep(ctx, n.clock.InStep(time.Second)) == nil && len(peers) > 0 {
+		} else if hlc.Sleep(ctx, n.clock.InStep(time.Second)) == nil && len(peers) > 0 {
 			sample.Processor = n.config.ProcessorWait()
 		}
 		var syncTime time.Duration
@@ -91,7 +92,7 @@ func measureProcessorWait(ctx context.Context) (latest time.Duration) {
 	for range wakeupsPerSample {
 		const mean = time.Second / wakeupsPerSample
 		due := time.Now().Add(mean/2 + rand.N(mean))
-		if sleep(ctx, time.Until(due)) == nil {
+		if hlc.Sleep(ctx, time.Until(due)) == nil {
 			latest = max(latest, time.Since(due))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -57,7 +58,7 @@ func (n *Node) changeState(
 				replaced, written = s, value
 			}
 			if changed || unknown {
-				if err := sleep(ctx, changePause); err != nil {
+				if err := hlc.Sleep(ctx, changePause); err != nil {
 					return nil, err
 				}
 				continue
@@ -74,15 +75,6 @@ func (n *Node) changeState(
 
 // changePause is the pause before changeState retries after a conflict.
 const changePause = 20 * time.Millisecond
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
-}
 
 // adopt applies the gossiped cluster state to this node. Irreversible changes are written to the identity file before
 // they take effect.
@@ -174,10 +166,8 @@ const refreshInterval = time.Minute
 // keepState adopts gossiped cluster states and finalizes upgrades until ctx ends.
 func (n *Node) keepState(ctx context.Context) {
 	for refresh := time.Now(); ; {
-		select {
-		case <-ctx.Done():
+		if hlc.Sleep(ctx, n.clock.InStep(exchangeInterval)) != nil {
 			return
-		case <-time.After(n.clock.InStep(exchangeInterval)):
 		}
 		if time.Since(refresh) >= refreshInterval {
 			refresh = time.Now()

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 )
@@ -62,7 +63,7 @@ func (n *Node) Stop(ctx context.Context) error {
 func (n *Node) awaitLaggingPeers(ctx context.Context) {
 	for last := 0; !n.surroundings().alone && !isClosed(n.leave); {
 		lagging, _ := topology{n}.reports(ctx).needing(n.identity.Node, n.peerStays)
-		if lagging == 0 || sleep(ctx, laggingPause) != nil {
+		if lagging == 0 || hlc.Sleep(ctx, laggingPause) != nil {
 			return
 		}
 		if lagging != last {

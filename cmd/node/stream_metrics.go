@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/feature/changefeed"
 	"github.com/cairndb/cairn/sql/session/replication"
@@ -28,7 +29,7 @@ func (n *Node) watchChangeStreams() {
 	n.run(func() {
 		var statuses []changefeed.Status
 		var all []*replication.Slot
-		for pause(n.running, n.clock.InStep(streamCheckInterval)) {
+		for hlc.Sleep(n.running, n.clock.InStep(streamCheckInterval)) == nil {
 			// While the streams cannot be read, the lag of the last known ones grows.
 			if s, a, err := n.readChangeStreams(); err == nil {
 				statuses, all = s, a

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
@@ -38,7 +39,7 @@ func (n *Node) watchSubscriptions() {
 		"The longest time by which a subscription is behind its publisher.")
 	n.run(func() {
 		var states []subscription.State
-		for pause(n.running, n.clock.InStep(subscriptionCheckInterval)) {
+		for hlc.Sleep(n.running, n.clock.InStep(subscriptionCheckInterval)) == nil {
 			// While the states cannot be read, the lag of the last known ones grows.
 			if current, err := n.readSubscriptions(); err == nil {
 				states = current

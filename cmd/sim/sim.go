@@ -33,6 +33,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/cmd/sim/origin"
 	"github.com/cairndb/cairn/cmd/sim/script"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // Options define a simulation. All durations are in virtual time.
@@ -173,10 +174,7 @@ func (s *simulation) wakeChecker() {
 
 // sleep waits, and reports whether the simulation is still running.
 func (s *simulation) sleep(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-s.running.Done():
-	}
+	_ = hlc.Sleep(s.running, d)
 	return s.running.Err() == nil
 }
 

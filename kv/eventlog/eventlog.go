@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -117,10 +118,8 @@ func (l *Log) Run(ctx context.Context) {
 			l.signal()
 		}
 		cancel()
-		select {
-		case <-ctx.Done():
+		if hlc.Sleep(ctx, writePause) != nil {
 			return
-		case <-time.After(writePause):
 		}
 	}
 }

@@ -109,12 +109,10 @@ func (c *Clock) AwaitConfirmed(ctx context.Context) error {
 			return ErrUnconfirmed
 		}
 		pause := min(waited+time.Millisecond, longestPause)
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
-			waited += pause
+		if err := Sleep(ctx, pause); err != nil {
+			return err
 		}
+		waited += pause
 	}
 	return nil
 }
@@ -169,4 +167,15 @@ type OffsetError struct {
 func (e *OffsetError) Error() string {
 	return fmt.Sprintf("timestamp %s is %s ahead of this node's clock, and --max-offset is %s",
 		e.Remote, e.Ahead, e.Bound)
+}
+
+// Sleep waits for d or until ctx ends, and returns the error of ctx.
+func Sleep(ctx context.Context, d time.Duration) error {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // This file routes around a broken link. The connections to the unreachable node are opened as tunnels through a third
@@ -81,10 +82,8 @@ func (d *Dialer) outruns(ctx context.Context, better, current route, headStart t
 			cancel()
 		}
 	})
-	select {
-	case <-ctx.Done():
+	if hlc.Sleep(ctx, headStart) != nil {
 		return false
-	case <-time.After(headStart):
 	}
 	_, answers := d.firstToAnswer(ctx, headStart, better)
 	return answers && ctx.Err() == nil

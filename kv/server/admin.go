@@ -97,7 +97,7 @@ func (r *replica) commit(
 	for backoff := leaseBackoff; ; backoff = min(2*backoff, maxLeaseBackoff) {
 		err := r.tryCommit(ctx, latches, evaluate)
 		if _, rejected := errors.AsType[*raftstore.RejectedError](err); !rejected || time.Now().After(deadline) ||
-			sleep(ctx, backoff) != nil {
+			hlc.Sleep(ctx, backoff) != nil {
 			return err
 		}
 	}

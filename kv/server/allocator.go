@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
@@ -304,7 +305,7 @@ const leaseScanCost = 100 * time.Microsecond
 // runLeases runs the lease rebalancer.
 func (s *Server) runLeases(ctx context.Context) {
 	var next []byte
-	for pause := queueInterval; sleep(ctx, queueInterval) == nil; {
+	for pause := queueInterval; hlc.Sleep(ctx, queueInterval) == nil; {
 		if !s.draining.Load() {
 			s.shedLeases(ctx)
 			s.followGateways(ctx)
@@ -517,7 +518,7 @@ func (s *Server) Drain(ctx context.Context) error {
 		if failed == nil {
 			return nil
 		}
-		if sleep(ctx, drainPause) != nil {
+		if hlc.Sleep(ctx, drainPause) != nil {
 			return failed
 		}
 	}

@@ -111,7 +111,7 @@ func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (
 	for _, raft := range s.store.Replicas() {
 		index, collected := applied[raft.Range()]
 		for raft.AppliedIndex() < index && time.Now().Before(deadline) {
-			if err := sleep(ctx, chunkPause); err != nil {
+			if err := hlc.Sleep(ctx, chunkPause); err != nil {
 				return 0, err
 			}
 		}
@@ -189,7 +189,7 @@ func (s *Server) oversizedParts(
 const trimInterval = time.Minute
 
 func (s *Server) trimLogs(ctx context.Context) {
-	for sleep(ctx, s.Clock.InStep(trimInterval)) == nil {
+	for hlc.Sleep(ctx, s.Clock.InStep(trimInterval)) == nil {
 		s.store.TrimLogs()
 	}
 }
@@ -206,7 +206,7 @@ const (
 // reclaimAfterShrinking watches the size of the store's data until ctx ends.
 func (s *Server) reclaimAfterShrinking(ctx context.Context) {
 	var peak, previous int64
-	for sleep(ctx, s.Clock.InStep(shrinkInterval)) == nil {
+	for hlc.Sleep(ctx, s.Clock.InStep(shrinkInterval)) == nil {
 		size := s.store.Totals().TotalBytes
 		enough := max(shrunkBytes, peak/shrunkShare)
 		if s.Engines.Full() {

@@ -209,7 +209,7 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 		if time.Now().After(deadline) {
 			return &kvpb.UnavailableError{Cause: "not all replicas of the next range can be reached"}
 		}
-		if err := sleep(ctx, freezePoll); err != nil {
+		if err := hlc.Sleep(ctx, freezePoll); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
 	}
@@ -236,7 +236,7 @@ func (s *Server) thaw(right *replica, index uint64) {
 			}
 			return nil
 		})
-		if err == nil || sleep(s.ctx, leaseBackoff) != nil {
+		if err == nil || hlc.Sleep(s.ctx, leaseBackoff) != nil {
 			return
 		}
 	}
@@ -392,7 +392,7 @@ func (s *Server) adminSettleMerge(
 		if _, rejected := errors.AsType[*raftstore.RejectedError](err); err != nil && !rejected {
 			return false, err
 		}
-		if err := sleep(ctx, leaseBackoff); err != nil {
+		if err := hlc.Sleep(ctx, leaseBackoff); err != nil {
 			return false, &kvpb.UnavailableError{Cause: err.Error()}
 		}
 	}

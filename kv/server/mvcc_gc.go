@@ -217,7 +217,7 @@ func (s *Server) splitOffExpired(
 			}
 			g, err := s.findGarbage(rest, threshold)
 			if err == nil && g.Resume != nil {
-				err = sleep(ctx, chunkPause)
+				err = hlc.Sleep(ctx, chunkPause)
 			}
 			expired += g.Versions
 			return g.Resume, err

@@ -97,7 +97,7 @@ func (s *Server) divideForSnapshot(ctx context.Context, raft *raftstore.Replica)
 	r := s.acquire(raft)
 	defer r.release()
 	for s.divide(r) {
-		if _, leads := raft.Leader(); !leads || sleep(ctx, dividePoll) != nil {
+		if _, leads := raft.Leader(); !leads || hlc.Sleep(ctx, dividePoll) != nil {
 			return
 		}
 	}
@@ -198,7 +198,7 @@ func (s *Server) eachChunk(
 			spans = spans[1:]
 		}
 		if err == nil && (continues || len(spans) == 0) {
-			err = sleep(ctx, pause)
+			err = hlc.Sleep(ctx, pause)
 		}
 	}
 	return err

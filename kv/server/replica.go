@@ -139,7 +139,7 @@ func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseS
 		} else if time.Now().After(deadline) {
 			return l, &kvpb.UnavailableError{Cause: err.Error()}
 		}
-		if err := sleep(ctx, backoff); err != nil {
+		if err := hlc.Sleep(ctx, backoff); err != nil {
 			return l, &kvpb.UnavailableError{Cause: "the range's lease was not obtained in time"}
 		}
 		backoff = min(2*backoff, maxLeaseBackoff)
@@ -167,18 +167,6 @@ func (r *replica) redirect(l *raftstore.LeaseStatus, now hlc.Timestamp) error {
 		return &kvpb.NotLeaseholderError{Descriptor: *d, Leaseholder: leader}
 	}
 	return nil
-}
-
-// sleep waits for d or until ctx ends.
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // prepare loads the in-memory state for a new lease, or for the new descriptor d after a merge.

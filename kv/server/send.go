@@ -344,7 +344,7 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			} else if time.Now().After(deadline) || x.server.ctx.Err() != nil {
 				return nil, &kvpb.UnavailableError{Cause: rejected.Cause}
 			}
-			if err := sleep(ctx, backoff); err != nil {
+			if err := hlc.Sleep(ctx, backoff); err != nil {
 				return nil, err
 			}
 			backoff = min(2*backoff, maxLeaseBackoff)

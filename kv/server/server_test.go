@@ -290,7 +290,7 @@ func (c *testCluster) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Bat
 				return nil, err
 			}
 		}
-		if err := sleep(ctx, 10*time.Millisecond); err != nil {
+		if err := hlc.Sleep(ctx, 10*time.Millisecond); err != nil {
 			return nil, last
 		}
 	}

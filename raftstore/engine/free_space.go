@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // CompactSpan compacts the keys in [start, end) down to the last level. It takes a few SSTables at a time, because the
@@ -79,10 +81,8 @@ func (e *Engines) ReclaimAtOnce(ctx context.Context, compact func() error) error
 	defer e.urgentReclaims.Add(-1)
 	err := compact()
 	for deadline := time.Now().Add(deletionTimeout); e.hasObsoleteTables() && time.Now().Before(deadline); {
-		select {
-		case <-time.After(deletionPoll):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := hlc.Sleep(ctx, deletionPoll); err != nil {
+			return err
 		}
 	}
 	return err

@@ -173,9 +173,7 @@ func (t *TransactionIDs) request(size uint64) {
 				t.receive(idBlock{end - size, end}, idBlock{end - size - spare, end - size})
 				return
 			}
-			select {
-			case <-time.After(retryPause):
-			case <-t.ctx.Done():
+			if hlc.Sleep(t.ctx, retryPause) != nil {
 				return
 			}
 		}

@@ -30,6 +30,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -87,16 +88,6 @@ var ErrGivenUp = errors.New("the job cannot be retried")
 type Later time.Duration
 
 func (l Later) Error() string { return "the job will resume after " + time.Duration(l).String() }
-
-// Sleep waits for the duration d. If ctx is canceled first, it returns the context's error.
-func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
 
 // record is the stored form of a job.
 type record struct {
@@ -383,7 +374,7 @@ func (r *Registry) Await(ctx context.Context, id int64) {
 	for pause := time.Millisecond; r.ctx.Err() == nil; pause = min(2*pause, 50*time.Millisecond) {
 		response, err := r.config.DB.NonTransactional().Send(ctx,
 			&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id)}}})
-		if err != nil || response.Responses[0].Value == nil || Sleep(ctx, pause) != nil {
+		if err != nil || response.Responses[0].Value == nil || hlc.Sleep(ctx, pause) != nil {
 			return
 		}
 	}
@@ -451,7 +442,7 @@ func (r *Registry) loop() {
 			next = time.Second
 		}
 		scan.Reset(next)
-		_ = Sleep(r.ctx, min(time.Duration(len(found))*pausePerJob, r.config.ClaimDuration/10))
+		_ = hlc.Sleep(r.ctx, min(time.Duration(len(found))*pausePerJob, r.config.ClaimDuration/10))
 	}
 }
 

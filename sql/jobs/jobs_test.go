@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -172,7 +173,7 @@ func TestAnOpenTransactionDelaysNoOtherJob(t *testing.T) {
 		t.Run(state, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := newProcesses(t)
-				p.result = func(ctx context.Context, _ run, _ *jobs.Job) error { return jobs.Sleep(ctx, time.Hour) }
+				p.result = func(ctx context.Context, _ run, _ *jobs.Job) error { return hlc.Sleep(ctx, time.Hour) }
 				r, db := p.start(1)
 				open := db.Begin(txn.Options{})
 				defer func() { _ = open.Rollback(t.Context()) }()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -226,7 +227,7 @@ func (j *Job) runWatched(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	watching.Go(func() {
-		for Sleep(ctx, watchInterval) == nil {
+		for hlc.Sleep(ctx, watchInterval) == nil {
 			err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 				return j.change(ctx, t, func(stored *record) {
 					const almost = 0.99 // The work is estimated, and only success completes it.

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -205,7 +206,7 @@ func (w *Worker) send(ctx context.Context, task *Task, remote bool) *TaskResult 
 	defer cancel()
 	watching.Go(func() {
 		defer cancel()
-		for grace := taskGrace; grace > 0 && Sleep(call, time.Second) == nil; {
+		for grace := taskGrace; grace > 0 && hlc.Sleep(call, time.Second) == nil; {
 			if remote && !slices.Contains(w.peers.HealthyNodes(), w.node) {
 				return
 			}

@@ -203,7 +203,7 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		if wait > 0 {
 			return jobs.Later(min(wait, maxClearWait))
 		}
-		if err := jobs.Sleep(ctx, clearPause); err != nil {
+		if err := hlc.Sleep(ctx, clearPause); err != nil {
 			return err
 		}
 	}

@@ -49,7 +49,7 @@ func (f *feed) follow(ctx context.Context) error {
 		return err
 	}
 	if len(parts) == 0 {
-		return sleep(ctx, f.Lag)
+		return hlc.Sleep(ctx, f.Lag)
 	}
 	defer f.releaseAll()
 	var polling sync.WaitGroup
@@ -115,7 +115,7 @@ func (f *feed) pollRange(ctx context.Context, p *part, slots chan struct{}, resu
 		if f.Ordered {
 			next = due
 		}
-		if r.err != nil || (!r.More && sleep(ctx, time.Until(next)) != nil) {
+		if r.err != nil || (!r.More && hlc.Sleep(ctx, time.Until(next)) != nil) {
 			return
 		}
 	}

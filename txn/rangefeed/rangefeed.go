@@ -124,7 +124,7 @@ func Run(ctx context.Context, c Config) error {
 		} else if f.resolved.Add(farBehind).Less(target) {
 			err = f.catchUp(ctx, target)
 		} else if err = f.follow(ctx); errors.Is(err, errGap) {
-			err = sleep(ctx, restartPause)
+			err = hlc.Sleep(ctx, restartPause)
 		}
 		if err != nil {
 			return err
@@ -211,7 +211,7 @@ func Retry(ctx context.Context, read func() error) error {
 		if _, unavailable := errors.AsType[*kvpb.UnavailableError](err); !unavailable {
 			return err
 		}
-		if err := sleep(ctx, retryPause); err != nil {
+		if err := hlc.Sleep(ctx, retryPause); err != nil {
 			return err
 		}
 	}
@@ -223,12 +223,4 @@ func send(ctx context.Context, db *txn.DB, b *kvpb.BatchRequest) (response *kvpb
 		return err
 	})
 	return response, err
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
 }

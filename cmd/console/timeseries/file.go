@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // The file has a snapshot of all tiers, followed by the later measurements. Each line is the CRC-32 of a record in
@@ -81,7 +83,7 @@ func (s *Store) Persist(ctx context.Context, disk vfs.FS, path string, interval 
 		if err != nil {
 			logger.Warn("failed to store the history of the console's charts", "error", err)
 			_ = disk.Remove(path + ".new") // It may not exist.
-			sleep(ctx, retryPause)
+			_ = hlc.Sleep(ctx, retryPause)
 		}
 		if ctx.Err() != nil {
 			return
@@ -106,7 +108,7 @@ func (s *Store) writeFile(ctx context.Context, disk vfs.FS, path string, interva
 	}
 	err = disk.Rename(path+".new", path)
 	for began, running := time.Now(), true; err == nil && running && time.Since(began) < rewriteInterval; {
-		running = sleep(ctx, interval)
+		running = hlc.Sleep(ctx, interval) == nil
 		_, err = file.Write(s.linesAfter(written))
 	}
 	return err
@@ -138,14 +140,4 @@ func (s *Store) linesAfter(written map[int]int64) (lines []byte) {
 		}
 	}
 	return lines
-}
-
-// sleep reports whether the time has passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // These tables map each chart to the metric that it shows as it is, as a rate per second, or as a 99th percentile.
@@ -35,7 +37,7 @@ func keepsPeaks(chart string) bool {
 // Record measures a node until ctx ends. It does so at the multiples of interval, so that all nodes' samples line up.
 func (s *Store) Record(ctx context.Context, node int, metrics prometheus.Gatherer, interval time.Duration) {
 	before, then := readMetrics(metrics), time.Now()
-	for sleep(ctx, time.Until(time.Now().Round(interval).Add(interval))) {
+	for hlc.Sleep(ctx, time.Until(time.Now().Round(interval).Add(interval))) == nil {
 		after, now := readMetrics(metrics), time.Now()
 		s.Add(node, Sample{now.Round(interval).UnixMilli(), 1, chartValues(before, after, now.Sub(then))})
 		before, then = after, now

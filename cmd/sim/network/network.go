@@ -21,6 +21,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // Network connects hosts.
@@ -266,18 +268,6 @@ func (l *listener) closeLocked() {
 // Addr implements net.Listener.
 func (l *listener) Addr() net.Addr { return l.address }
 
-// sleep waits until the given time or until ctx ends.
-func sleep(ctx context.Context, until time.Time) error {
-	timer := time.NewTimer(time.Until(until))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 // Dial connects to an address. It blocks while either direction of the link is cut.
 func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 	n := h.network
@@ -304,7 +294,7 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 		}
 		at := n.instantLocked(there)
 		n.mu.Unlock()
-		if err := sleep(ctx, at); err != nil {
+		if err := hlc.Sleep(ctx, time.Until(at)); err != nil {
 			return nil, err
 		}
 		n.mu.Lock()
@@ -326,7 +316,7 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 			near.Close()
 			return nil, fmt.Errorf("connect %s: %w", to, syscall.ECONNREFUSED)
 		}
-		if err := sleep(ctx, at); err != nil {
+		if err := hlc.Sleep(ctx, time.Until(at)); err != nil {
 			near.Close()
 			return nil, err
 		}

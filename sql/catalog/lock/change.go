@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
@@ -244,7 +245,7 @@ func (l *Locker) pollFence(ctx context.Context, id ID, f *Fence) error {
 		case waited > unseenWaitLimit && l.mayBlockOthers():
 			return errUnseenWait
 		}
-		if err := pauseFor(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}
@@ -335,7 +336,7 @@ func (l *Locker) RemoveFences(ctx context.Context) {
 	m.cleaners.Go(func() {
 		defer unpin()
 		for m.removeFence(m.ctx, ids, f) != nil {
-			if pauseFor(m.ctx, time.Second) != nil {
+			if hlc.Sleep(m.ctx, time.Second) != nil {
 				return
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
 )
@@ -263,20 +264,9 @@ func (t transfer) run(ctx context.Context) bool {
 // transferred its weak locks on those relations.
 func (m *Manager) awaitTransfers(ctx context.Context) error {
 	for pause := time.Millisecond; !m.Transfer(ctx); pause = min(2*pause, time.Second) {
-		if err := pauseFor(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}
 	return m.catalog.AwaitLeases(ctx, func(OldVersion) bool { return false })
-}
-
-func pauseFor(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -21,6 +21,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
@@ -62,7 +63,7 @@ func (s *Service) Schedule(ctx context.Context) error {
 
 // tick waits for the next whole second of the node's clock.
 func (s *Service) tick(ctx context.Context) error {
-	return jobs.Sleep(ctx, time.Second-time.Duration(s.node.Now().Nanosecond()))
+	return hlc.Sleep(ctx, time.Second-time.Duration(s.node.Now().Nanosecond()))
 }
 
 // run keeps a scheduler running for each database with the extension, until there is none.

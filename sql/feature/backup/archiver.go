@@ -163,7 +163,7 @@ func (r *archiver) follow(ctx context.Context) error {
 		} else {
 			acquitted, failures = acquitted || r.job.Acquit(ctx) == nil, 0
 		}
-		if err := jobs.Sleep(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature/backup/archive"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -24,7 +23,7 @@ func (r *archiver) keepUp(ctx context.Context) error {
 		if err := r.upkeep(ctx); err != nil && ctx.Err() == nil {
 			r.node.Logger.Warn("failed to check or consolidate an archive", "schedule", r.name, "error", err)
 		}
-		if err := jobs.Sleep(ctx, upkeepInterval); err != nil {
+		if err := hlc.Sleep(ctx, upkeepInterval); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/feature/transfer"
 	"github.com/cairndb/cairn/sql/jobs"
@@ -70,7 +71,7 @@ func awaitJob(ctx context.Context, s feature.Session, a *feature.Arguments) (typ
 		if !j.Finished.IsZero() {
 			return types.String(j.Result), j.Failure.Err()
 		}
-		if err := jobs.Sleep(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return types.DNull, err
 		}
 	}

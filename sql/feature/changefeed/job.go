@@ -72,7 +72,7 @@ func (s *Service) run(ctx context.Context, job *jobs.Job) error {
 		if time.Since(began) > 2*maxPause {
 			pause = minInterval
 		}
-		if err := jobs.Sleep(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}
@@ -177,7 +177,7 @@ func (c *coordinator) noteProblem(err error) {
 // retained.
 func (c *coordinator) watch(ctx context.Context) error {
 	for stored := "unknown"; ; {
-		if err := jobs.Sleep(ctx, reportWait); err != nil {
+		if err := hlc.Sleep(ctx, reportWait); err != nil {
 			return err
 		}
 		c.mu.Lock()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/stream/timeline"
@@ -205,7 +204,7 @@ func retry(ctx context.Context, report func(error), attempt func() error) error 
 		if report(err); err == nil {
 			return nil
 		}
-		if err := jobs.Sleep(ctx, pause); err != nil {
+		if err := hlc.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/system/systemtable"
@@ -66,7 +66,7 @@ func freeSpace(ctx context.Context, s feature.Session, a *feature.Arguments) (ro
 	}
 	cutoff := n.DB.Clock().Now()
 	cutoff.WallTime -= int64(keep)
-	if err := jobs.Sleep(ctx, gracePeriod-keep); err != nil {
+	if err := hlc.Sleep(ctx, gracePeriod-keep); err != nil {
 		return nil, err
 	}
 	if err := dropped.Purge(ctx, n.DB, cutoff); err != nil {

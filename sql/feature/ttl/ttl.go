@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/feature"
@@ -175,7 +176,7 @@ func (s *Service) run(ctx context.Context, job *jobs.Job) error {
 		}
 		busy, err := s.round(ctx, job, *tables, statuses)
 		if err == nil && !busy {
-			err = jobs.Sleep(ctx, tick)
+			err = hlc.Sleep(ctx, tick)
 		}
 		if err != nil {
 			return err

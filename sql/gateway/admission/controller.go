@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 const (
@@ -192,27 +193,18 @@ func (c *Controller) HasClients() bool {
 func (c *Controller) Pace(ctx context.Context) error {
 	if pause := c.reserveChunk(); pause <= 0 {
 		runtime.Gosched() // Go would otherwise let the job keep its processor for 10 ms.
-	} else if err := sleep(ctx, pause); err != nil {
+	} else if err := hlc.Sleep(ctx, pause); err != nil {
 		return err
 	}
 	now := time.Since(c.start)
 	period := now.Truncate(backgroundPeriod)
 	for now >= period+backgroundShare && now < period+backgroundPeriod && c.mustPause(now) {
-		if err := sleep(ctx, backgroundPoll); err != nil {
+		if err := hlc.Sleep(ctx, backgroundPoll); err != nil {
 			return err
 		}
 		now = time.Since(c.start)
 	}
 	return budget.Check(ctx)
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // reserveChunk returns how long a chunk of background work must wait for its turn, and counts that pause.

@@ -19,7 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -55,7 +55,7 @@ const (
 
 // Run watches the memory until ctx ends. It measures more often the less room is left.
 func (b *Backstop) Run(ctx context.Context) {
-	for pause := minPause; jobs.Sleep(ctx, pause) == nil; {
+	for pause := minPause; hlc.Sleep(ctx, pause) == nil; {
 		room := high(b.Process.Limit()) - b.Process.Resident()
 		if room <= 0 {
 			b.relieve(ctx)
@@ -73,7 +73,7 @@ func (b *Backstop) relieve(ctx context.Context) {
 	reclaiming.Go(func() { b.reclaim(ctx, &reclaimed) })
 	var state shortage
 	var withheld int64
-	for err := ctx.Err(); err == nil; err = jobs.Sleep(ctx, minPause) {
+	for err := ctx.Err(); err == nil; err = hlc.Sleep(ctx, minPause) {
 		m := sample{reclaimed: reclaimed.Swap(false), resident: b.Process.Resident(), limit: b.Process.Limit()}
 		if m.resident < high(m.limit) {
 			break
@@ -97,7 +97,7 @@ func (b *Backstop) reclaim(ctx context.Context, done *atomic.Bool) {
 	for pause := 4 * minPause; ctx.Err() == nil; pause = min(2*pause, warnInterval) {
 		b.Process.Reclaim()
 		done.Store(true)
-		_ = jobs.Sleep(ctx, pause) // The loop checks ctx.
+		_ = hlc.Sleep(ctx, pause) // The loop checks ctx.
 	}
 }
 

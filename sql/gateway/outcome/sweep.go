@@ -3,7 +3,6 @@ package outcome
 import (
 	"context"
 	"encoding/binary"
-	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -16,9 +15,7 @@ import (
 func (l *Log) runSweeps(ctx context.Context) {
 	for {
 		cutoff := l.config.DB.Clock().Now()
-		select {
-		case <-time.After(retention):
-		case <-ctx.Done():
+		if hlc.Sleep(ctx, retention) != nil {
 			return
 		}
 		if err := l.sweep(ctx, cutoff); err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -135,10 +136,7 @@ func (l *ContentionLog) run(ctx context.Context) {
 			l.identifyBlockers(ctx)
 		case <-ctx.Done():
 		}
-		select {
-		case <-time.After(identifyInterval):
-		case <-ctx.Done():
-		}
+		_ = hlc.Sleep(ctx, identifyInterval)
 	}
 }
 

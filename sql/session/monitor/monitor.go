@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
@@ -108,10 +109,8 @@ func Poll(ctx context.Context, timeout time.Duration, done func() (bool, error))
 		if ok, err := done(); ok || err != nil || time.Since(began) > timeout {
 			return ok, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return false, ctx.Err()
+		if err := hlc.Sleep(ctx, pause); err != nil {
+			return false, err
 		}
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -89,7 +89,7 @@ func dropSlot(ctx context.Context, s feature.Session, name string, wait bool) er
 		if !wait || err == nil || pgerror.Code(err) != pgerror.ObjectInUse {
 			return err
 		}
-		if err := jobs.Sleep(ctx, slotPause); err != nil {
+		if err := hlc.Sleep(ctx, slotPause); err != nil {
 			return err
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -26,7 +26,7 @@ func (c *Claim) reserve(ctx context.Context, position LSN) error {
 		if _, final := errors.AsType[*pgerror.Error](err); final || err == nil {
 			return err
 		}
-		if err := jobs.Sleep(ctx, pollInterval); err != nil {
+		if err := hlc.Sleep(ctx, pollInterval); err != nil {
 			return context.Cause(ctx)
 		}
 	}

@@ -174,7 +174,7 @@ func (q *Queue) endLater(began hlc.Timestamp) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.startLocked(func() {
-		if sleep(q.ctx, ambiguityTime) {
+		if hlc.Sleep(q.ctx, ambiguityTime) == nil {
 			q.end(began)
 		}
 	})
@@ -214,14 +214,4 @@ func (q *Queue) Await(ctx context.Context, known Progress) Progress {
 	}
 	q.mu.Lock()
 	return q.progress
-}
-
-// sleep waits for d and returns true, unless ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -22,7 +22,7 @@ const (
 
 // runSweeps deletes old entries until the last one that this node wrote is gone.
 func (q *Queue) runSweeps() {
-	for isolated := false; sleep(q.ctx, sweepInterval); {
+	for isolated := false; hlc.Sleep(q.ctx, sweepInterval) == nil; {
 		began := time.Now()
 		err := q.sweep(q.ctx, q.clock.Now().Add(-retention))
 		if err == nil && !isolated {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pglogrepl"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -234,7 +234,7 @@ func isConflictWithOthers(err error) bool {
 // retry applies the batch again in a new transaction.
 func (a *applier) retry(ctx context.Context, attempt int, commit bool) error {
 	a.session.Rollback()
-	if err := jobs.Sleep(ctx, time.Duration(attempt)*time.Millisecond); err != nil {
+	if err := hlc.Sleep(ctx, time.Duration(attempt)*time.Millisecond); err != nil {
 		return err
 	}
 	a.batch = batch{}

@@ -13,7 +13,6 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/table/partition"
@@ -129,7 +128,7 @@ func (w *worker) waitUntilPast(ctx context.Context, remote time.Time) error {
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "the publisher's clock is %s ahead", lead).
 				WithHint("Synchronize the clocks of both clusters.")
 		}
-		if err := jobs.Sleep(ctx, lead); err != nil {
+		if err := hlc.Sleep(ctx, lead); err != nil {
 			return err
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
@@ -219,7 +219,7 @@ func (p *publisher) dropSlot(ctx context.Context, name string) error {
 		if remoteCode(err) != pgerror.ObjectInUse || time.Now().After(deadline) {
 			return publisherError("drop replication slot "+quoteName(name)+" on publisher", err)
 		}
-		if err := jobs.Sleep(ctx, 100*time.Millisecond); err != nil {
+		if err := hlc.Sleep(ctx, 100*time.Millisecond); err != nil {
 			return err
 		}
 	}
@@ -245,7 +245,7 @@ func (w *worker) startStreaming(ctx context.Context) (*publisher, Control, error
 			return p, c, nil
 		}
 		p.Close()
-		if !inUse || time.Now().After(deadline) || jobs.Sleep(ctx, 100*time.Millisecond) != nil {
+		if !inUse || time.Now().After(deadline) || hlc.Sleep(ctx, 100*time.Millisecond) != nil {
 			return nil, c, err
 		}
 	}

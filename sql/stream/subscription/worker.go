@@ -68,7 +68,7 @@ func (s *Service) runJob(ctx context.Context, job *jobs.Job) error {
 		case errors.Is(err, errEnded):
 			return nil
 		case errors.Is(err, errSuperseded):
-			err = jobs.Sleep(ctx, minPause)
+			err = hlc.Sleep(ctx, minPause)
 		case err == nil:
 			w.run(ctx)
 		}
@@ -135,7 +135,7 @@ func (w *worker) run(ctx context.Context) {
 	defer cancel()
 	reporting.Go(func() {
 		// Other errors mean that the cluster is unavailable, which the worker finds out for itself.
-		for !errors.Is(w.report(ctx), errSuperseded) && jobs.Sleep(ctx, reportInterval) == nil {
+		for !errors.Is(w.report(ctx), errSuperseded) && hlc.Sleep(ctx, reportInterval) == nil {
 		}
 		cancel()
 	})
@@ -155,7 +155,7 @@ func (w *worker) run(ctx context.Context) {
 				w.logger.Warn("failed to disable subscription", "error", err)
 			}
 		}
-		if jobs.Sleep(ctx, pause) != nil {
+		if hlc.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/jobs"
@@ -49,7 +50,7 @@ func Job(
 		if at.Less(t.ModificationTime) {
 			at = db.Clock().Now()
 		}
-		if err := jobs.Sleep(ctx, readAge-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
+		if err := hlc.Sleep(ctx, readAge-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
 			return err
 		}
 		select {
@@ -103,7 +104,7 @@ func Paced(ctx context.Context) func() {
 		if worked := time.Since(rested); worked >= workSlice {
 			// Count at most four slices as work, because a longer interval was mostly spent waiting, for example for a
 			// read. Sleep's error is ignored, because the next read also reports a canceled ctx.
-			_ = jobs.Sleep(ctx, sleepRatio*min(worked, 4*workSlice))
+			_ = hlc.Sleep(ctx, sleepRatio*min(worked, 4*workSlice))
 			rested = time.Now()
 		}
 	}

@@ -20,7 +20,7 @@ const realTimeReason = "It uses real time "
 
 var (
 	// clockCall matches the calls that sleep, measure a duration or set a time limit.
-	clockCall = regexp.MustCompile(`^time\.(Sleep|After|AfterFunc|Since|Until|Tick|NewTicker|NewTimer)\(` +
+	clockCall = regexp.MustCompile(`^(time|hlc)\.(Sleep|After|AfterFunc|Since|Until|Tick|NewTicker|NewTimer)\(` +
 		`|^time\.Now\(\)\.(After|Before|Sub)\(|^context\.With(Timeout|Deadline)|^[\w.]+Deadline\(time\.Now\(\)\.Add`)
 
 	// hangLimit matches a call that has the common limit as an argument.
