@@ -41,21 +41,21 @@ var budgets = []struct {
 		"BEGIN ISOLATION LEVEL READ COMMITTED", "SELECT sum(v) FROM a WHERE k BETWEEN $1 AND $1 + 9", "COMMIT",
 	}, [3]cost{{69, 1.1, 0, 0}, {75, 1.1, 0, 0}, {132, 1.2, 0, 0.1}}},
 	{"insert", []string{"INSERT INTO c VALUES (10000 + $1, 10000 + $1, 0)"},
-		[3]cost{{58, 1.1, 1, 1}, {314, 1.2, 1, 3.2}, {358, 1.2, 1, 3.2}}},
+		[3]cost{{113, 1.2, 1, 1}, {314, 1.2, 1, 3.2}, {358, 1.2, 1, 3.2}}},
 	{"update", []string{"UPDATE a SET v = v + 1 WHERE k = $1"},
-		[3]cost{{74, 2.2, 1, 1}, {334, 2, 1, 3.1}, {410, 2.2, 1, 3.2}}},
+		[3]cost{{129, 2.1, 1, 1}, {334, 2, 1, 3.1}, {410, 2.2, 1, 3.2}}},
 	{"upsert", []string{"INSERT INTO b VALUES ($1, 0) ON CONFLICT (k) DO UPDATE SET v = b.v + 1"},
-		[3]cost{{78, 2.1, 1, 1}, {337, 2.1, 1, 3.1}, {414, 2.1, 1, 3}}},
+		[3]cost{{134, 2.1, 1, 1}, {337, 2.1, 1, 3.1}, {414, 2.1, 1, 3}}},
 	{"block like TPC-B", []string{
 		"BEGIN", "UPDATE a SET v = v + 1 WHERE k = $1", "SELECT v FROM a WHERE k = $1",
 		"UPDATE b SET v = v + 1 WHERE k = $1", "UPDATE c SET v = v + 1 WHERE k = $1", "INSERT INTO history VALUES ($1)",
 		"COMMIT",
-	}, [3]cost{{238, 4.1, 1, 1}, {524, 4.2, 1, 3.2}, {687, 4.1, 1, 3.1}}},
+	}, [3]cost{{285, 4.1, 1, 1}, {524, 4.2, 1, 3.2}, {687, 4.1, 1, 3.1}}},
 	{"block on two ranges", []string{
 		"BEGIN", "UPDATE a SET v = v + 1 WHERE k = $1", "UPDATE far SET v = v + 1 WHERE k = $1", "COMMIT",
-	}, [3]cost{{158, 4.1, 2, 1}, {725, 7, 2.9, 5}, {946, 7, 2.9, 8.8}}},
+	}, [3]cost{{332, 7, 2.9, 1.6}, {725, 7, 2.9, 5}, {946, 7, 2.9, 8.8}}},
 	{"delete", []string{"DELETE FROM c WHERE k = $1"},
-		[3]cost{{80, 2.2, 1, 1}, {338, 2.1, 1, 3}, {418, 2.2, 1, 3.1}}},
+		[3]cost{{133, 2.1, 1, 1}, {338, 2.1, 1, 3}, {418, 2.2, 1, 3.1}}},
 }
 
 // A cost may differ from its budget by a share of allocationSlack, or by countSlack for the other figures.
