@@ -101,7 +101,8 @@ type Place struct {
 }
 
 // Places splits a span by the cached range boundaries. Each key is in exactly one place, even if the cache changes
-// during the call. The boundaries and nodes may be outdated.
+// during the call. The boundaries and nodes may be outdated. The error is a *kvpb.UnavailableError if a range cannot be
+// found, or one of Send.
 func (r *Router) Places(ctx context.Context, span kvpb.Span) ([]Place, error) {
 	var places []Place
 	for bytes.Compare(span.Key, span.EndKey) < 0 {

@@ -187,6 +187,10 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	if err := r.descriptorRejection(c); err != nil {
 		return err
 	}
+	changesData := len(c.Batch) > 0 || c.SSTable != nil || c.changesDescriptor()
+	if invariants.Enabled && changesData && r.raftMu.applied.frozen != nil {
+		invariants.Violated("range %d is frozen for a merge, but applies a command that changes it", r.id)
+	}
 	r.freezeOrThaw(c)
 	if len(c.Batch) > 0 {
 		// SetRepr aliases c.Batch, which belongs to the log entry. That is safe because Apply copies it.

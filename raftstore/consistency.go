@@ -103,7 +103,8 @@ func contentOf(r checkReport) string {
 }
 
 // CheckConsistency compares the data of all replicas of the range within b. It must be called on the leaseholder,
-// and takes as long as reading that data at checkBytesPerSecond. It measures the statistics only of a whole range.
+// and takes as long as reading that data at checkBytesPerSecond. It measures the statistics only of a whole range. It
+// returns ErrBusy if another check is running.
 func (r *Replica) CheckConsistency(ctx context.Context, b kvpb.Bounds) (CheckResult, error) {
 	span := kvpb.Span{Key: b.Start, EndKey: b.End}
 	id := r.store.nextID.Add(1)

@@ -34,7 +34,7 @@ func (s *appliedState) decode(b []byte) error {
 func (m *Message) Encode(b []byte) []byte { return wire.AppendDelimited(b, m.Append) }
 
 // DecodeMessage decodes the first message in b, which Encode has written, and returns the rest of b. The message's Raft
-// field is never nil.
+// field is never nil. It fails if the message is malformed.
 func DecodeMessage(b []byte) (m Message, rest []byte, err error) {
 	rest, err = unmarshalDelimited(b, m.Unmarshal)
 	if m.Raft == nil {

@@ -114,7 +114,8 @@ type leaseAttempt struct {
 }
 
 // AcquireLease acquires the lease for this replica or makes it usable again. It returns nil once the replica holds a
-// usable lease. Concurrent callers share one request.
+// usable lease. Concurrent callers share one request. The error is a *RejectedError if this replica cannot get the
+// lease now.
 func (r *Replica) AcquireLease(ctx context.Context) error {
 	r.mu.Lock()
 	a := r.leasing.attempt
@@ -265,7 +266,8 @@ func (s *Store) waitUntil(ctx context.Context, ts hlc.Timestamp) error {
 }
 
 // TransferLease transfers the lease and the Raft leadership to the replica on another store. This replica stops serving
-// before the transfer is proposed.
+// before the transfer is proposed. It fails if the target has no vote or is not ready to lead, and otherwise with the
+// errors of Proposal.Wait.
 func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	target, ok := r.Descriptor().ReplicaOn(to)
 	if !ok || !target.Type.VotesNew() {

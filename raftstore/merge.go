@@ -65,7 +65,8 @@ func Aligned(left, right *kvpb.RangeDescriptor) bool {
 
 // NewMerge returns the trigger with which the range subsumes its right neighbor, whose local replica is right. The
 // caller must have checked with ReplicatedToAll that every right-hand replica has the freeze in its log. It proposes
-// the trigger in a command and blocks all requests to the range until it has applied.
+// the trigger in a command and blocks all requests to the range until it has applied. It fails unless right is the next
+// range, is frozen for this one, and has its replicas on the same stores and its lease here.
 func (r *Replica) NewMerge(right *Replica, since hlc.Timestamp) (*MergeTrigger, error) {
 	left, other, frozen := r.Descriptor(), right.Descriptor(), right.Frozen()
 	switch {

@@ -70,7 +70,8 @@ func (l *sideloader) patch(f sideloadedFile) error {
 
 // CheckSalvaged checks that a store that has lost the end of its log can serve by itself: it holds the only replica of
 // every range, and no log has a gap. It returns the highest closed timestamp of any surviving write, or zero if there
-// is none. It uses only the Node, Store, Engines, Clock and Logger of c.
+// is none. It uses only the Node, Store, Engines, Clock and Logger of c. The error is ErrHasPeers if a range has other
+// replicas.
 func CheckSalvaged(c Config) (closed hlc.Timestamp, err error) {
 	s, err := loadStore(c)
 	if err != nil {

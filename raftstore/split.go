@@ -15,7 +15,7 @@ import (
 //
 // The caller proposes the trigger in a command and blocks all requests to the range until it has applied.
 // If rightLeaseholder is not zero and that store can lead, it gets the right-hand lease as if by an immediate transfer.
-// Otherwise the current leaseholder keeps both leases.
+// Otherwise the current leaseholder keeps both leases. It fails if the range cannot be split at the key.
 func (r *Replica) NewSplit(
 	key []byte, right kvpb.RangeID, rightStats kvpb.RangeStatistics, rightLeaseholder kvpb.StoreID,
 ) (*SplitTrigger, error) {

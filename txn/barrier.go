@@ -46,7 +46,7 @@ func (db *DB) alone() bool {
 }
 
 // PassBarrier returns when the node's clock is above the timestamps of all commits that were acknowledged before the
-// call. That takes one round trip to the other nodes, and at most the maximum clock offset.
+// call. That takes one round trip to the other nodes, and at most the maximum clock offset. It fails only if ctx ends.
 func (db *DB) PassBarrier(ctx context.Context) error {
 	clock := db.config.Clock
 	limit := clock.PhysicalNow() + int64(clock.MaxOffset())
@@ -66,7 +66,7 @@ func (db *DB) PassBarrier(ctx context.Context) error {
 	return nil
 }
 
-// PassBarrier calls DB.PassBarrier. It does not move the snapshot.
+// PassBarrier calls DB.PassBarrier. It does not move the snapshot. It fails only if ctx ends.
 func (t *Txn) PassBarrier(ctx context.Context) error { return t.db.PassBarrier(ctx) }
 
 func (db *DB) joinRound() *barrierRound {

@@ -95,7 +95,7 @@ func (db *DB) Version() version.Version { return db.config.Version.Version() }
 func (db *DB) NonTransactional() kv.Sender { return db.config.Sender }
 
 // Locate returns the range that contains a key, as its leaseholder describes it. As a side effect, it corrects this
-// node's range cache.
+// node's range cache. The errors are those of kv.Router.Send.
 func (db *DB) Locate(ctx context.Context, key []byte) (*kvpb.RangeDescriptor, error) {
 	response, err := db.config.Sender.Send(ctx,
 		&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: key}}})
@@ -191,7 +191,7 @@ func (t *Txn) isEnded() bool {
 	return t.state.over()
 }
 
-// ReadOnce sends a batch of non-locking reads in a transaction of its own.
+// ReadOnce sends a batch of non-locking reads in a transaction of its own. The errors are those of Txn.Send.
 func (db *DB) ReadOnce(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	b.Commit = true
 	return db.Begin(Options{Name: "read", ReadOnly: true}).Send(ctx, b)

@@ -75,7 +75,7 @@ func (t *Txn) resistPushes(ctx context.Context) error {
 
 // Preempting calls send, whose locking requests then abort the transactions that they would have to wait for, except
 // prepared ones and those that are preempting with at least the same rank, which is positive. No other request of the
-// transaction may run meanwhile.
+// transaction may run meanwhile. It returns the error of send.
 func (t *Txn) Preempting(rank int, send func() error) error {
 	setPriority := func(p int32) {
 		t.mu.Lock()

@@ -3,6 +3,8 @@ package txn
 // This file asserts the rules of the package comment. It is used only if assertions are enabled.
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -36,5 +38,23 @@ func (t *Txn) assertCommitLocked(ended *kvpb.Transaction) {
 		}
 	case commit != read && !t.hasNoReadsLocked():
 		invariants.Violated("serializable transaction %s has read at %s and committed at %s", id, read, commit)
+	}
+}
+
+// assertOptions checks that the options of a batch fit its requests, as the comments of its fields demand.
+func (b *Batch) assertOptions(kinds requestKinds) {
+	isForReads := b.Mode != kvpb.ModePlain || b.TryLock || b.Blind
+	switch {
+	case isForReads && kinds.writes():
+		invariants.Violated("a batch with the options of reads writes %x", b.Requests[0].Key)
+	case b.Mode == kvpb.ModeCoarse:
+		invariants.Violated("a batch has kvpb.ModeCoarse, which only the coordinator may choose")
+	case !slices.IsSorted(b.DeferredChecks):
+		invariants.Violated("the deferred checks %v are not in ascending order", b.DeferredChecks)
+	}
+	for _, i := range b.DeferredChecks {
+		if q := &b.Requests[i]; q.Kind != kvpb.ConditionalPut || q.Expected != nil {
+			invariants.Violated("the check of %x is deferred, but the request is no insertion", q.Key)
+		}
 	}
 }

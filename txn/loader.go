@@ -72,7 +72,7 @@ func (l *Loader) ReadAt(ts hlc.Timestamp) {
 	}
 }
 
-// Add copies a pair into the buffer.
+// Add copies a pair into the buffer. It can send a full buffer, and then has the errors of Finish.
 func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 	at := len(l.pairs)
 	if at > 0 && l.ascending {
@@ -91,7 +91,8 @@ func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 	return l.flush(ctx, false)
 }
 
-// Finish sends the remaining pairs and waits until all have been ingested.
+// Finish sends the remaining pairs and waits until all have been ingested. A key that exists already is a
+// *kvpb.ConditionFailedError. The other errors are those of kv.Router.Send.
 func (l *Loader) Finish(ctx context.Context) error {
 	err := l.flush(ctx, true)
 	if waited := l.wait(); err == nil {

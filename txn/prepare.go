@@ -178,7 +178,7 @@ const (
 	Finished
 )
 
-// PreparedState returns the state of a transaction that Anchor has described.
+// PreparedState returns the state of a transaction that Anchor has described. The errors are those of kv.Router.Send.
 func (db *DB) PreparedState(ctx context.Context, meta kvpb.TxnMeta) (PreparedState, error) {
 	_, err := db.sendPush(ctx, kvpb.PushTxn, &kvpb.PushArgs{Pushee: meta, Type: kvpb.PushTouch})
 	switch alive, ok := errors.AsType[*kvpb.TransactionPushError](err); {

@@ -19,6 +19,7 @@ type Part struct {
 // Sample returns the size of a span on disk in bytes, and a sample of small parts of the span. The parameter space is
 // the sampling interval: one part is chosen per that many bytes, and none if it is 0. A part is chosen with a
 // probability proportional to its size, and the choice is repeatable while the data is unchanged. Sample reads no rows.
+// The errors are those of kv.Router.Send.
 func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []Part, size int64, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
 		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -86,6 +87,9 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		return nil, &kvpb.Error{
 			Detail: &kvpb.RequestError{Message: "a transaction cannot contain this kind of request"}, Index: -1,
 		}
+	}
+	if invariants.Enabled {
+		b.assertOptions(kinds)
 	}
 	if t.options.ReadOnly && kinds.writes() {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
@@ -832,6 +836,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 }
 
 // Flush writes the buffer as intents and waits for them. Other transactions that read the keys then wait for this one.
+// The errors are those of Send.
 func (t *Txn) Flush(ctx context.Context) error {
 	if err := t.startFlush(ctx); err != nil {
 		return err

@@ -103,7 +103,7 @@ func (t *Txn) AddReads(ctx context.Context, shared *SharedView, spans []kvpb.Spa
 }
 
 // TryRemovingUncertainty calls RemoveUncertainty if view is the current one and nothing depends on its snapshot yet. It
-// reports whether it did.
+// reports whether it did. The errors are those of RemoveUncertainty.
 func (t *Txn) TryRemovingUncertainty(ctx context.Context, view View) (bool, error) {
 	t.mu.Lock()
 	current := view.snapshot == t.snapshot
@@ -124,7 +124,7 @@ type Reader struct {
 	reads spanSet           // guarded by mu
 }
 
-// NewReader returns a Reader, which need not be closed.
+// NewReader returns a Reader, which need not be closed. It fails if the view is malformed.
 func (db *DB) NewReader(view *SharedView) (*Reader, error) {
 	r := &Reader{db: db, view: view, txn: new(kvpb.Transaction)}
 	return r, r.txn.Unmarshal(view.Transaction)

@@ -15,7 +15,8 @@ type Locality []Tier
 // maxTiers is the maximum number of tiers in a locality.
 const maxTiers = 16
 
-// ParseLocality parses a comma-separated list of key=value tiers. An empty string yields a nil locality.
+// ParseLocality parses a comma-separated list of key=value tiers. An empty string yields a nil locality. It fails if a
+// tier is malformed or repeated, or if there are too many.
 func ParseLocality(text string) (Locality, error) {
 	if text == "" {
 		return nil, nil

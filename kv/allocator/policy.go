@@ -28,7 +28,8 @@ type Condition struct {
 // maxConditions limits the length of a list of conditions.
 const maxConditions = 32
 
-// ParseConditions parses a list such as "region=eu, zone!=b", which may be empty.
+// ParseConditions parses a list such as "region=eu, zone!=b", which may be empty. It fails if a condition is malformed
+// or repeated, or if there are too many.
 func ParseConditions(text string) (all []Condition, _ error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, nil

@@ -76,7 +76,8 @@ type State struct {
 }
 
 // ReadState reads the cluster's state from the key space. It also returns the stored bytes, which a conditional write
-// of a changed state expects. They are nil if no state has been stored yet.
+// of a changed state expects. They are nil if no state has been stored yet. It fails if the read does, or if the stored
+// state is malformed.
 func ReadState(ctx context.Context, sender kv.Sender) (*State, []byte, error) {
 	get := kvpb.Request{Kind: kvpb.Get, Key: keys.ClusterState}
 	r, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{get}})
@@ -134,7 +135,7 @@ func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 
 // PlanDecommission checks that the nodes ids can be decommissioned and returns the resulting state, or s itself if
 // nothing changes. known lists the nodes that gossip knows. exists reports whether an ID was ever assigned.
-// policyFactors are the replication factors of placement policies.
+// policyFactors are the replication factors of placement policies. The error is a *RefusedError.
 func (s *State) PlanDecommission(
 	ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int, policyFactors []int,
 ) (*State, error) {
@@ -189,7 +190,7 @@ func (s *State) PlanDecommission(
 }
 
 // PlanRecommission returns the state in which the decommissioning of the nodes is canceled, or s itself if nothing
-// changes.
+// changes. The error is a *RefusedError.
 func (s *State) PlanRecommission(ids []kvpb.NodeID, exists func(kvpb.NodeID) bool) (*State, error) {
 	if len(ids) == 0 {
 		return nil, refused("no node is named", "name the nodes by their ids, which cairn node ls shows")

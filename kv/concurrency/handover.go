@@ -65,7 +65,7 @@ func (h *holder) handedAcquisitions() (result []handedAcquisition) {
 }
 
 // TakeOver installs the locks that the previous leaseholder's HandOver returned. It must be called before any request
-// is evaluated under the new lease. The manager keeps references into held.
+// is evaluated under the new lease. The manager keeps references into held. It fails if the encoding is malformed.
 func (m *Manager) TakeOver(held []byte) error {
 	var handover lockHandover
 	if err := handover.Unmarshal(held); err != nil || !handover.isValid() {

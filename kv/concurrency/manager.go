@@ -173,6 +173,9 @@ func (g *Guard) Skipped() map[kvpb.TxnID]kvpb.TxnMeta { return g.skippedTxns }
 func (g *Guard) FirstConflict(a LockAccess) []byte {
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
+	if invariants.Enabled && !g.latched {
+		invariants.Violated("a request looks for conflicts at %x without its latches", a.Span.Key)
+	}
 	g.manager.table.unpackConflicts(g, &a)
 	for _, l := range g.manager.table.in(a.Span) {
 		for b, blocked := l.blocks(g, a.Strength); blocked; b, blocked = l.blocks(g, a.Strength) {

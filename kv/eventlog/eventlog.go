@@ -175,7 +175,7 @@ func (l *Log) writeTaken(ctx context.Context) error {
 	return err
 }
 
-// Read returns the stored events of all nodes, the oldest first.
+// Read returns the stored events of all nodes, the oldest first. It fails if the scan does, or if an event is corrupt.
 func (l *Log) Read(ctx context.Context) (all []Event, _ error) {
 	prefix := key("slot/")
 	r, err := l.send(ctx, kvpb.Request{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)})

@@ -23,6 +23,8 @@
 //	0x01 'k' <key, escaped> 'm' <id>   the range that started at key subsumed range id
 //	0x01 'k' <key, escaped> 'g'        GC threshold of the range that starts at key
 //	0x01 'l' <key>                     intent on key
+//
+// The functions that decode or skip a part of a key fail only if it is truncated or malformed.
 package keys
 
 import (

@@ -14,7 +14,8 @@ func AppendPair(b, key, value []byte) []byte {
 
 var errMalformedPairs = errors.New("kvpb: malformed pairs")
 
-// NextPair decodes the first pair in b, which is a non-empty result of AppendPair. The results alias b.
+// NextPair decodes the first pair in b, which is a non-empty result of AppendPair. The results alias b. It fails if the
+// pair is truncated.
 func NextPair(b []byte) (key, value, rest []byte, err error) {
 	keyBytes, n := binary.Uvarint(b)
 	if n <= 0 {

@@ -26,7 +26,7 @@ const storedAhead = 32
 
 // Allocate allocates values from a counter. known is the state that the previous call returned, or zero. Allocate
 // returns the new state, the number of values allocated, and the number of further values that can be allocated without
-// a write.
+// a write. A malformed counter or a step of zero is a *kvpb.RequestError. The other errors are those of Put.
 func (w *Writer) Allocate(
 	key []byte, a *kvpb.AllocateArgs, known Counter,
 ) (now Counter, taken, ahead int64, err error) {

@@ -9,6 +9,9 @@
 //
 // Intent resolution is in resolve.go, read refreshes are in refresh.go, and garbage collection is in gc.go.
 //
+// A function's comment names the errors of package kvpb with which it reports conflicts. Any other error means that
+// the engine could not be read or has returned a malformed record.
+//
 // # Data layout
 //
 // A committed version is an engine key with the timestamp as its suffix (engine.AppendVersion). A deletion is a version

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -112,6 +113,9 @@ func NewReader(from engine.Reader, hasLocks bool) *Reader {
 // OnlyLocksAt declares that no keys other than locked, which must be sorted, have intents. It must be called before
 // Open. The reader retains the slice until Close.
 func (r *Reader) OnlyLocksAt(locked [][]byte) {
+	if invariants.Enabled && !slices.IsSortedFunc(locked, bytes.Compare) {
+		invariants.Violated("the keys with intents are not sorted: %x", locked)
+	}
 	r.narrowed, r.lockedKeys = true, locked
 	r.hasLocks = len(locked) > 0
 }
@@ -260,7 +264,8 @@ func (o *ReadOptions) skips(at, local hlc.Timestamp) bool {
 }
 
 // Get returns a copy of the value of key that is visible under o, or nil if there is none, and the timestamp of its
-// version.
+// version. A conflict is a *kvpb.LockConflictError, a *kvpb.UncertaintyError or, for a locking read, a
+// *kvpb.WriteTooOldError.
 func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
 	if o.Skip != nil && o.Skip(key) {
 		return nil, at, nil

@@ -91,7 +91,7 @@ func (r *Reader) RefreshExistence(key []byte, id kvpb.TxnID, from, to hlc.Timest
 }
 
 // RefreshRange is like Refresh for all keys of span. A block property filter skips the SSTable blocks that have no
-// versions in (from, to].
+// versions in (from, to]. A change is a *kvpb.TransactionRetryError.
 func (r *Reader) RefreshRange(span kvpb.Span, id kvpb.TxnID, from, to hlc.Timestamp) error {
 	if r.hasLocks {
 		if err := r.refreshLocks(span, id, from, to); err != nil {

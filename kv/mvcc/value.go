@@ -107,7 +107,8 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 }
 
 // DecodeVersion decodes a value that a history scan with ReadOptions.Origins has returned. value is nil for a
-// tombstone, and otherwise aliases b. origin is empty unless the version was replicated from another database.
+// tombstone, and otherwise aliases b. origin is empty unless the version was replicated from another database. It fails
+// if the value is malformed.
 func DecodeVersion(b []byte) (value []byte, origin hlc.Timestamp, err error) {
 	value, _, err = decodeValue(b)
 	_, b = splitTrail(b)

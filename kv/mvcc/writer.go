@@ -171,7 +171,8 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 	return c, nil
 }
 
-// Put writes value to key. A nil value is stored as an empty one.
+// Put writes value to key. A nil value is stored as an empty one. Another transaction's intent is a
+// *kvpb.LockConflictError, and a newer version is a *kvpb.WriteTooOldError.
 func (w *Writer) Put(key, value []byte, sequence int32) error {
 	c, err := w.inspect(key, sequence, false)
 	if err != nil {
@@ -180,7 +181,7 @@ func (w *Writer) Put(key, value []byte, sequence int32) error {
 	return w.write(key, notNil(value), sequence, &c)
 }
 
-// Delete removes key and reports whether there was a live value.
+// Delete removes key and reports whether there was a live value. The errors are those of Put.
 func (w *Writer) Delete(key []byte, sequence int32) (found bool, err error) {
 	c, err := w.inspect(key, sequence, false)
 	if err != nil {
@@ -239,7 +240,8 @@ func (w *Writer) Increment(key []byte, delta int64, sequence int32) (int64, erro
 	return now, w.write(key, binary.BigEndian.AppendUint64(nil, uint64(now)), sequence, &c)
 }
 
-// DeleteRange deletes the live keys of span, up to o's limits, and returns them without their values.
+// DeleteRange deletes the live keys of span, up to o's limits, and returns them without their values. The errors are
+// those of Reader.Scan and Put.
 func (w *Writer) DeleteRange(span kvpb.Span, o *ReadOptions, sequence int32) (ScanResult, error) {
 	found, err := w.Scan(span, false, o)
 	if err != nil {

@@ -78,7 +78,8 @@ func (p *Policy) WithCutoff(at hlc.Timestamp) *Policy {
 
 func protectionKey(owner string) []byte { return append(bytes.Clone(keys.ProtectionPrefix), owner...) }
 
-// Load reads the current policy. The read prevents any later commit at or below its ReadAt.
+// Load reads the current policy. The read prevents any later commit at or below its ReadAt. It fails if the read does,
+// or if an entry is malformed.
 func Load(ctx context.Context, sender kv.Sender, clock *hlc.Clock, byDefault time.Duration) (*Policy, error) {
 	at := clock.Now()
 	response, err := sender.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: at}, Requests: []kvpb.Request{

@@ -482,7 +482,8 @@ func (s *Server) usedReplicas() (used []*raftstore.Replica) {
 const drainPause = 20 * time.Millisecond
 
 // Drain transfers all leases that other live nodes can take, starting with the active ranges. It returns when none is
-// left or ctx ends. The store can still acquire leases afterwards, which another call transfers.
+// left or ctx ends. The store can still acquire leases afterwards, which another call transfers. The error is that of a
+// transfer.
 func (s *Server) Drain(ctx context.Context) error {
 	s.BeginDrain()
 	// given holds the ranges whose leases have been transferred. The store must keep running until another replica has

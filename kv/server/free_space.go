@@ -98,7 +98,9 @@ func (s *Server) collectRange(
 const catchUpTimeout = 5 * time.Second
 
 // Compact returns as much space as possible to the file system. applied combines the results of CollectBefore on all
-// stores. missed counts the replicas that may still have garbage, because they lag or no store has collected them.
+// stores. missed counts the replicas that may still have garbage, because they lag or no store has collected them. The
+// error is engine.ErrNoRoom if the disk is too full for a compaction, and a *kvpb.UnavailableError if the node is
+// stopping.
 func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (missed int, _ error) {
 	if !s.serving.TryRLock() {
 		return 0, errStopping

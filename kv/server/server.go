@@ -155,7 +155,7 @@ type Server struct {
 var _ kv.Sender = (*Server)(nil)
 var _ raftstore.Observer = (*Server)(nil)
 
-// Open loads the store's replicas, starts serving them, and starts the queues.
+// Open loads the store's replicas, starts serving them, and starts the queues. The errors are those of raftstore.Open.
 func Open(c Config) (*Server, error) {
 	if c.MaxRangeBytes <= 0 {
 		c.MaxRangeBytes = DefaultMaxRangeBytes
@@ -211,7 +211,7 @@ func Open(c Config) (*Server, error) {
 	return s, nil
 }
 
-// Bootstrap creates the first range of a new cluster on this store.
+// Bootstrap creates the first range of a new cluster on this store. It fails if the store already belongs to a cluster.
 func (s *Server) Bootstrap(context.Context) error {
 	if len(s.store.Replicas()) > 0 {
 		return errors.New("the store already belongs to a cluster")

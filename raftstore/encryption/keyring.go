@@ -23,7 +23,7 @@ const keyBytes = 32
 // Key is an AES-256 key.
 type Key [keyBytes]byte
 
-// ParseKey parses 64 hexadecimal digits, which white space may surround.
+// ParseKey parses 64 hexadecimal digits, which white space may surround. Any other text is an error.
 func ParseKey(text []byte) (*Key, error) {
 	raw, err := hex.DecodeString(string(bytes.TrimSpace(text)))
 	if err != nil || len(raw) != keyBytes {

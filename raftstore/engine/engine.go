@@ -15,6 +15,8 @@
 // watermarks (watermark.go), and SSTables against the manifests and their block checksums (verify.go). It can
 // patch damaged SSTables of the state engine instead (patch.go), which leaves gaps for the caller to fill (gaps.go).
 //
+// Unless its comment says more, a function returns the errors of Pebble, of the file system and of its context.
+//
 // Keys of the state engine use the format of Pebble's cockroachkvs package: the user key, a zero byte, and for an MVCC
 // version a timestamp that sorts newest first. That package's comparer treats the timestamp as a suffix, its columnar
 // blocks store keys and timestamps in separate columns, and its block properties let scans skip blocks by time. Each

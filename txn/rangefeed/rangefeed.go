@@ -25,6 +25,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
 )
@@ -114,6 +115,11 @@ const (
 // Run delivers changes until it has reached the timestamp that End returned, and then returns nil. It waits for ranges
 // that are unavailable. The error is a *kvpb.BatchTimestampBeforeGCError if the history has been garbage-collected.
 func Run(ctx context.Context, c Config) error {
+	for i := 1; invariants.Enabled && i < len(c.Spans); i++ {
+		if bytes.Compare(c.Spans[i].Key, c.Spans[i-1].EndKey) < 0 {
+			invariants.Violated("the spans of a feed are not sorted and disjoint at %x", c.Spans[i].Key)
+		}
+	}
 	c.BufferBytes = cmp.Or(c.BufferBytes, defaultBufferBytes)
 	f := &feed{Config: c, resolved: c.Since, end: cmp.Or(c.Until, hlc.MaxTimestamp)}
 	defer f.releaseAll()
