@@ -47,7 +47,7 @@ func TestTerminateBackend(t *testing.T) {
 	sqltest.Script(t, a,
 		fmt.Sprintf("select pg_terminate_backend(%d) -> (t)\nselect pg_terminate_backend(1) -> (f)", b.PgConn().PID()))
 	_, err := b.Exec(t.Context(), "select 1")
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code != "57P01" || err == nil {
+	if e, ok := errors.AsType[*pgconn.PgError](err); (ok && e.Code != "57P01") || err == nil {
 		t.Fatal(err)
 	}
 }

@@ -162,7 +162,7 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 	} {
 		_, err := conn.Exec(ctx, c.text, pgx.QueryExecModeSimpleProtocol)
 		e, ok := errors.AsType[*pgconn.PgError](err)
-		if !ok || c.code != "" && e.Code != c.code || !strings.Contains(e.Message, c.says) || e.Code == "XX000" {
+		if !ok || (c.code != "" && e.Code != c.code) || !strings.Contains(e.Message, c.says) || e.Code == "XX000" {
 			t.Errorf("%s: got %v, want %s with %q", c.text, err, c.code, c.says)
 		}
 		if _, err := conn.Exec(ctx, "ROLLBACK", pgx.QueryExecModeSimpleProtocol); err != nil {

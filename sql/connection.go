@@ -44,8 +44,8 @@ func (s *Session) AwaitNotifications() { s.kept.Notifications.CatchUp() }
 // channel.
 func (s *Session) WaitingNotifications() int { return s.kept.Notifications.Listener.Waiting() }
 
-// NextNotification returns the next notification for the client, or false if none is waiting. client.Connection.Wake announces
-// further ones. The session must listen on a channel.
+// NextNotification returns the next notification for the client, or false if none is waiting. client.Connection.Wake
+// announces further ones. The session must listen on a channel.
 func (s *Session) NextNotification() (notify.Notification, bool) {
 	return s.kept.Notifications.Listener.Next()
 }

@@ -220,10 +220,11 @@ func (s *Session) bindInterruptibly(portalName []byte, p *statement.Prepared, a 
 	for _, value := range a.Parameters {
 		bytes += len(value)
 	}
+	bind := func(ctx context.Context) error { return s.kept.Portals.Bind(ctx, portalName, p, a) }
 	if bytes > shortBytes {
-		return s.runExtended(p.Text, func(ctx context.Context) error { return s.kept.Portals.Bind(ctx, portalName, p, a) })
+		return s.runExtended(p.Text, bind)
 	}
-	if err := s.catchPanic(func() error { return s.kept.Portals.Bind(context.Background(), portalName, p, a) }); err != nil {
+	if err := s.catchPanic(func() error { return bind(context.Background()) }); err != nil {
 		return s.refuse(err)
 	}
 	return nil
@@ -261,7 +262,7 @@ func (s *Session) Execute(name []byte, limit int64) error {
 		return nil
 	}
 	_, copying := p.Prepared.Statement.AST.(*parser.Copy)
-	last := s.tx.State != transaction.InBlock && s.tx.State != transaction.FailedBlock && !copying && s.client.SyncFollows()
+	last := !s.tx.HasBlock() && !copying && s.client.SyncFollows()
 	return s.runExtended(p.Prepared.Text, func(ctx context.Context) error {
 		if err := s.tx.CheckFailed(p.Prepared.Statement.AST); err != nil {
 			return err
@@ -440,7 +441,8 @@ func (s *Session) ParseCall(name string, function types.OID, arguments int) erro
 		}
 		placeholders := make([]string, arguments)
 		for i, t := range f.Args {
-			if placeholders[i] = fmt.Sprint("$", i+1); f.Variadic && i == arguments-1 {
+			placeholders[i] = fmt.Sprint("$", i+1)
+			if f.Variadic && i == arguments-1 {
 				placeholders[i] = "VARIADIC " + placeholders[i]
 			}
 			parameters = append(parameters, t.DeclaredOID())
@@ -481,15 +483,16 @@ func (s *Session) functionToCall(ctx context.Context, oid types.OID) (f *types.O
 
 // rerun runs a logged statement in the middle of the statement that has failed.
 func (s *Session) rerun(ctx context.Context, step *control.Step) error {
-	query, literals, plan, rows := s.kept.Statements.Query, s.kept.Statements.Literals, s.observer.Plan, s.observer.Rows
+	statements := &s.kept.Statements
+	query, literals, plan, rows := statements.Query, statements.Literals, s.observer.Plan, s.observer.Rows
 	defer func() {
-		s.kept.Statements.Query, s.kept.Statements.Literals, s.observer.Plan, s.observer.Rows = query, literals, plan, rows
+		statements.Query, statements.Literals, s.observer.Plan, s.observer.Rows = query, literals, plan, rows
 	}()
 	if step.Query != "" {
-		s.kept.Statements.Query = step.Query
+		statements.Query = step.Query
 		if step.Prepared.IsParameterized() {
-			s.kept.Statements.Literals = postgres.Literals{}
-			s.kept.Statements.Scan(step.Query)
+			statements.Literals = postgres.Literals{}
+			statements.Scan(step.Query)
 		}
 		tag, err := s.runSimple(ctx, step.Prepared, false)
 		if err == nil {
@@ -497,7 +500,7 @@ func (s *Session) rerun(ctx context.Context, step *control.Step) error {
 		}
 		return err
 	}
-	s.kept.Statements.Query = step.Prepared.Text
+	statements.Query = step.Prepared.Text
 	p := s.kept.Portals.Create("", step.Prepared, step.Parameters, step.Formats)
 	defer s.kept.Portals.Close(p)
 	suspended, err := s.executeOnce(ctx, p, step.Limit)

@@ -72,7 +72,8 @@ func (s *Session) fireLoginTriggers() error {
 				return err
 			}
 			e := &types.DDLEvent{Name: catalog.Login, Tag: "LOGIN"}
-			for _, g := range s.tx.Catalog.CurrentDatabase().TriggersOf(e.Name, e.Tag, s.kept.Settings.Current.Replica) {
+			triggers := s.tx.Catalog.CurrentDatabase().TriggersOf(e.Name, e.Tag, s.kept.Settings.Current.Replica)
+			for _, g := range triggers {
 				if err := s.routines.CallEventTrigger(ctx, g.Function, e); err != nil {
 					return err
 				}
@@ -126,7 +127,7 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 // checkConnectionLimits enforces CONNECTION LIMIT across all nodes that answer. As in PostgreSQL, superusers are
 // exempt, and two logins that compete for the last slot may both be refused.
 func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role, database *catalog.Database) error {
-	if role.Superuser || role.ConnLimit < 0 && database.ConnLimit == nil {
+	if role.Superuser || (role.ConnLimit < 0 && database.ConnLimit == nil) {
 		return nil
 	}
 	var ofRole, ofDatabase int32

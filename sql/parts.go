@@ -56,7 +56,8 @@ func newSession(node *Server, r client.Request, connection client.Connection) *S
 	s.kept.Scope.Barred = r.ForJob
 	s.types.SetSession(&s.host)
 	s.types.Clock, s.types.Ctx, s.types.Budget = node.config.Clock, s.activity.Ctx, s.memory
-	s.types.Meter, s.types.Abandoned, s.types.Irreversible = &s.activity.Meter, &s.activity.Abandoned, &s.tx.Irreversible
+	s.types.Meter, s.types.Abandoned = &s.activity.Meter, &s.activity.Abandoned
+	s.types.Irreversible = &s.tx.Irreversible
 	return s
 }
 
@@ -168,9 +169,9 @@ func (s *Session) connectCommands(inspector *introspect.Inspector) {
 		Scope: &s.kept.Scope, Tx: &s.tx, Guard: &s.guard, Control: &s.control, Dialect: s.kept.Dialect,
 	}
 	s.routines = routine.Runner{
-		Logger: c.Logger, Manager: c.Catalog, Account: &s.account, Caches: &s.caches, Client: s.client, Memory: s.memory,
-		Request: &s.request, Types: &s.types, Notices: &s.notices, Activity: &s.activity, Settings: &s.kept.Settings,
-		Scope: &s.kept.Scope, Tx: &s.tx, Guard: &s.guard, Env: &s.env, Planner: &s.planner,
+		Logger: c.Logger, Manager: c.Catalog, Account: &s.account, Caches: &s.caches, Client: s.client,
+		Memory: s.memory, Request: &s.request, Types: &s.types, Notices: &s.notices, Activity: &s.activity,
+		Settings: &s.kept.Settings, Scope: &s.kept.Scope, Tx: &s.tx, Guard: &s.guard, Env: &s.env, Planner: &s.planner,
 		Statements: &s.kept.Statements, Portals: &s.kept.Portals, Control: &s.control, Parameters: &s.parameters,
 		Dialect: s.kept.Dialect, Inspector: inspector, RunUtility: s.utility.Run,
 		Rows: exec.RowEnv{Types: &s.types},

@@ -9,10 +9,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// classifiedFields lists the fields of Session, and those of its fields kept, tx and types. They are grouped by the way in
-// which a rollback or a retry deals with them. See control.Mark.
+// classifiedFields lists the fields of Session, and those of its fields kept, tx and types. They are grouped by the way
+// in which a rollback or a retry deals with them. See control.Mark.
 var classifiedFields = map[string]string{
-	"is restored": `kept.Settings kept.Statements kept.Portals kept.Advisory kept.Notifications kept.Sequences kept.Dialect
+	"is restored": `kept.Settings kept.Statements kept.Portals kept.Advisory kept.Notifications kept.Sequences
+		kept.Dialect
 		audit control tx.State tx.KV tx.Catalog tx.Modes tx.StartSettings tx.HasSavepoints tx.Statements tx.RanDDL
 		tx.ShowedTemporary tx.xid tx.recentXID tx.orderedXID tx.trackedXID tx.Changed tx.GuardsHistory tx.FirstDraw
 		tx.Slow tx.LockedRows tx.Deferred tx.DeferredChecks tx.LargeObjects
@@ -27,14 +28,15 @@ var classifiedFields = map[string]string{
 	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope
 		tx.Callers tx.routines tx.ChangingSchema tx.scanned tx.MultiStatement tx.MoreFollows
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
-	"decides on retries and rollbacks":                            "retrier tx.Unreplayable tx.Irreversible tx.Retried tx.Pipelined",
+	"decides on retries and rollbacks": `retrier tx.Unreplayable tx.Irreversible tx.Retried
+		tx.Pipelined`,
 	"is set in the same way by each attempt":                      "tx.NextModes",
 	"prevents a retry when it changes":                            "kept.States tx.atEnd tx.Continued tx.Unused",
 	"only names the temporary schema, which the catalog restores": "kept.Temporary",
 }
 
-// TestSessionStateIsClassified fails for a new field of the session, until a rewind restores it or there is a reason why
-// it need not.
+// TestSessionStateIsClassified fails for a new field of the session, until a rewind restores it or there is a reason
+// why it need not.
 func TestSessionStateIsClassified(t *testing.T) {
 	var classified []string
 	for _, fields := range classifiedFields {

@@ -130,7 +130,8 @@ func TestNoticeOfWaitingRoutine(t *testing.T) {
 	var notices []string
 	config := other.Config()
 	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
-		if notices = append(notices, notice.Message); len(notices) == 1 {
+		notices = append(notices, notice.Message)
+		if len(notices) == 1 {
 			sqltest.Script(t, other, `
 				UPDATE t SET n = 100 -> UPDATE 1
 				SELECT count(pg_advisory_unlock(1)) -> (1)`)

@@ -120,7 +120,7 @@ func (s *Session) Close() {
 // IdleTimeout returns how long the session may wait for its client in its current state, or 0 if there is no limit, and
 // the error to report when that time has passed.
 func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
-	if s.tx.State == transaction.InBlock || s.tx.State == transaction.FailedBlock {
+	if s.tx.HasBlock() {
 		return s.kept.Settings.Current.IdleInTransactionTimeout, client.ErrIdleInTransactionTimeout
 	}
 	return s.kept.Settings.Current.IdleSessionTimeout, client.ErrIdleSessionTimeout

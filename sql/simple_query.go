@@ -216,7 +216,8 @@ func (s *Session) runSimple(ctx context.Context, p *statement.Prepared, several 
 		s.kept.Portals.Close(portal)
 		p.ForgetPlan()
 	}()
-	if err := s.kept.Portals.StartAnnounced(ctx, portal, func(c []plan.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
+	announce := func(c []plan.ResultColumn) { s.client.Columns(c, nil) }
+	if err := s.kept.Portals.StartAnnounced(ctx, portal, announce); err != nil {
 		return client.CommandTag{}, err
 	}
 	if _, err := s.kept.Portals.Run(ctx, portal, 0); err != nil {

@@ -62,7 +62,7 @@ func TestOnlineBuildWithMislabeledFunction(t *testing.T) {
 				_, err := writer.Exec(t.Context(),
 					fmt.Sprintf("SET TRANSACTION ISOLATION LEVEL %s; %s WHERE k = %d", level, change, k))
 				if e, ok := err.(*pgconn.PgError); err != nil &&
-					(!ok || e.Code != pgerror.SerializationFailure && e.Code != pgerror.DeadlockDetected) {
+					(!ok || (e.Code != pgerror.SerializationFailure && e.Code != pgerror.DeadlockDetected)) {
 					t.Error(err)
 					return
 				}

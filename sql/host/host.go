@@ -162,13 +162,14 @@ func (h *Host) SearchPath(ctx context.Context, withImplicit bool) ([]string, err
 		list, h.Tx.ShowedTemporary = append(list, catalog.TemporarySchemaAlias), true
 	}
 	for _, schema := range schemas {
-		if !withImplicit &&
-			(schema.Name == catalog.PgCatalogSchemaName &&
-				!slices.Contains(h.Settings.Current.SearchPath, catalog.PgCatalogSchemaName) || schema.IsTemporary() &&
-				!slices.Contains(h.Settings.Current.SearchPath, catalog.TemporarySchemaAlias)) {
-			continue
+		name := schema.Name
+		if schema.IsTemporary() {
+			name = catalog.TemporarySchemaAlias
 		}
-		list = append(list, schema.Name)
+		isSearchedAnyway := name == catalog.PgCatalogSchemaName || schema.IsTemporary()
+		if withImplicit || !isSearchedAnyway || slices.Contains(h.Settings.Current.SearchPath, name) {
+			list = append(list, schema.Name)
+		}
 	}
 	return list, nil
 }

@@ -118,7 +118,8 @@ func (lo *LargeObjects) OpenLargeObject(ctx context.Context, oid types.OID, writ
 			return 0, err
 		}
 	}
-	descriptor := slices.IndexFunc(lo.Tx.LargeObjects, func(o transaction.OpenLargeObject) bool { return o.Object == nil })
+	isFree := func(o transaction.OpenLargeObject) bool { return o.Object == nil }
+	descriptor := slices.IndexFunc(lo.Tx.LargeObjects, isFree)
 	if descriptor < 0 {
 		descriptor = len(lo.Tx.LargeObjects)
 	}
@@ -158,7 +159,8 @@ func (lo *LargeObjects) SeekLargeObject(ctx context.Context, descriptor int, off
 	default:
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid whence setting: %d", whence)
 	}
-	if o.Position += offset; o.Position < 0 || o.Position > largeobject.MaxBytes {
+	o.Position += offset
+	if o.Position < 0 || o.Position > largeobject.MaxBytes {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid large object seek target: %d", o.Position)
 	}
 	lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, o)

@@ -60,7 +60,9 @@ func (h replicationConnection) CheckSnapshot(action string) error {
 }
 
 func (h replicationConnection) ExportHistory(at hlc.Timestamp) (string, error) {
-	return h.OwnActivity.ExportSnapshot(peer.ExportedSnapshot{Timestamp: at, Database: h.Request.Database, Serializable: true, Historical: true})
+	return h.OwnActivity.ExportSnapshot(peer.ExportedSnapshot{
+		Timestamp: at, Database: h.Request.Database, Serializable: true, Historical: true,
+	})
 }
 
 func (h replicationConnection) ForgetExports() { h.OwnActivity.ForgetSnapshots() }

@@ -24,7 +24,8 @@ type routineCache struct {
 	byOID  map[types.OID]*cachedRoutine
 	// conversions holds the statements that convert values for PL/pgSQL.
 	conversions map[conversionKey]*nestedStatement
-	// bytes is the estimated size of the cache, which is charged to the session's caches. resets counts how often it was emptied.
+	// bytes is the estimated size of the cache, which is charged to the session's caches. resets counts how often it
+	// was emptied.
 	bytes, resets int64
 
 	// environment holds everything that the validity of a nested statement's plan depends on. generation changes
@@ -201,7 +202,8 @@ func (r *cachedRoutine) body(
 ) (*compiledBody, error) {
 	var key triggerKey
 	if trigger != nil {
-		if key.table = trigger.Table; trigger.TransitionTables != nil {
+		key.table = trigger.Table
+		if trigger.TransitionTables != nil {
 			key.name = trigger.Name
 		}
 	}
@@ -209,8 +211,8 @@ func (r *cachedRoutine) body(
 	names := &rn.Scope.Binding
 	scope := nameScope{names.User, names.Sponsor, names.SearchPath, names.Temporary, names.Seal}
 	for _, b := range r.bodies {
-		if b.trigger == key && b.collation == collation && b.scope == scope &&
-			(!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
+		sameContext := b.trigger == key && b.collation == collation && b.scope == scope
+		if sameContext && (!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
 			return b, nil
 		}
 	}
@@ -333,7 +335,8 @@ func (rn *Runner) signatureOf(
 		signature.Kind = plpgsql.EventTrigger
 	}
 	name, found, err := rn.Inspector.ObjectName(ctx, types.Regprocedure, types.OID(f.ID))
-	if signature.Display = name; !found {
+	signature.Display = name
+	if !found {
 		signature.Display = f.Display()
 	}
 	return signature, err

@@ -163,8 +163,9 @@ func (rn *Runner) call(
 
 // checkInvocation refuses a call of a trigger function that does not come from a trigger.
 func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
-	if f.Return.OID == types.TriggerOID && in.Trigger == nil ||
-		f.Return.OID == types.EventTriggerOID && in.Event == "" {
+	lacksRowEvent := f.Return.OID == types.TriggerOID && in.Trigger == nil
+	lacksDDLEvent := f.Return.OID == types.EventTriggerOID && in.Event == ""
+	if lacksRowEvent || lacksDDLEvent {
 		return pgerror.New(pgerror.FeatureNotSupported, "trigger functions can only be called as triggers")
 	}
 	return nil

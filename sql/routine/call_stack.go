@@ -179,7 +179,8 @@ func (rn *Runner) UseTransaction(ctx context.Context) error {
 		return err
 	}
 	for ; rn.begun < len(rn.subtransactions); rn.begun++ {
-		if err := rn.Control.SetDeferredSavepoint(&rn.subtransactions[rn.begun], rn.subtransactions[:rn.begun]); err != nil {
+		next, outer := &rn.subtransactions[rn.begun], rn.subtransactions[:rn.begun]
+		if err := rn.Control.SetDeferredSavepoint(next, outer); err != nil {
 			return err
 		}
 	}
@@ -207,7 +208,8 @@ func (rn *Runner) subtransaction(ctx context.Context, run func() error) (caught 
 	}
 	// After a serialization failure the transaction can only be retried as a whole, whereas a deadlock is resolved by
 	// releasing the block's locks.
-	if err == nil || rn.Tx.Callers.Failed() || txn.IsRetryable(err) && !txn.IsDeadlock(err) {
+	needsRestart := err != nil && txn.IsRetryable(err) && !txn.IsDeadlock(err)
+	if err == nil || needsRestart || rn.Tx.Callers.Failed() {
 		return nil, err
 	}
 	if start != nil {
@@ -241,7 +243,7 @@ func (rn *Runner) notice(severity string, e *pgerror.Error) error {
 	rn.Notices.Send(severity, e)
 	rn.noticed = true
 	// A block at READ COMMITTED or with a stable snapshot is not retried after a conflict over rows.
-	runsOnce := rn.Tx.State == transaction.InBlock && (rn.Tx.Rechecks() || rn.Tx.KV != nil && rn.Tx.KV.Options().StableSnapshot)
+	runsOnce := rn.Tx.State == transaction.InBlock && (rn.Tx.Rechecks() || rn.Tx.HasStableSnapshot())
 	if rn.Client.Full() || rn.Tx.Continued || runsOnce {
 		return rn.Client.Flush()
 	}

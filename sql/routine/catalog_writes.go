@@ -94,7 +94,7 @@ func (w catalogWriter) updateDatabase(ctx context.Context, e *types.TriggerEvent
 // changes reports whether an UPDATE gives a column another value.
 func (w catalogWriter) changes(e *types.TriggerEvent, column int) bool {
 	old, value, t := e.Old.Tuple().Elems[column], e.New.Tuple().Elems[column], e.RowType.Fields[column].Type
-	return old.Null != value.Null || !old.Null && t.Text(w.runner.Types, old) != t.Text(w.runner.Types, value)
+	return old.Null != value.Null || (!old.Null && t.Text(w.runner.Types, old) != t.Text(w.runner.Types, value))
 }
 
 // updateClass sets the size that the planner assumes for a table until it is analyzed again. It returns error 0A000 for
@@ -181,14 +181,16 @@ func (w catalogWriter) setComment(ctx context.Context, a pgcatalog.Address, text
 	isStored := slices.ContainsFunc(rn.Tx.Catalog.CurrentDatabase().Comments, func(c catalog.BuiltInComment) bool {
 		return c.Catalog == name && c.Object == uint32(a.ID) && c.Text != ""
 	})
+	addsToBuiltIn := o == nil && text != "" && name != "pg_event_trigger"
+	hasNoStatement := o == nil || (o.Implicit && o.Column == 0 && name != "pg_constraint")
 	switch {
 	case a.Column == 0 && name == "pg_largeobject" && !isStored:
 		return w.run(ctx, fmt.Sprintf("COMMENT ON LARGE OBJECT %d IS %s", a.ID, functions.QuoteLiteral(text)))
-	case a.Column == 0 && (isStored || o == nil && text != "" && name != "pg_event_trigger"):
+	case a.Column == 0 && (isStored || addsToBuiltIn):
 		return w.run(ctx, "", parser.Statement{
 			AST: &parser.CommentOnOID{Catalog: name, Object: uint32(a.ID), Text: text},
 		})
-	case o == nil || o.Implicit && o.Column == 0 && name != "pg_constraint":
+	case hasNoStatement:
 		return pgerror.Unsupported("a change of the row of this object in pg_description")
 	}
 	return w.run(ctx, "COMMENT ON "+commentTarget(o)+" IS "+functions.QuoteLiteral(text))
@@ -207,7 +209,7 @@ func (w catalogWriter) findObject(ctx context.Context, a pgcatalog.Address) (*pg
 			if schema, err = x.SchemaByID(ctx, r.SchemaOf()); err != nil {
 				return nil, err
 			}
-			if schema == nil || schema.IsTemporary() && schema.Name != w.runner.Scope.TemporarySchema {
+			if schema == nil || (schema.IsTemporary() && schema.Name != w.runner.Scope.TemporarySchema) {
 				return nil, pgerror.Unsupported("a comment on a temporary object of another session")
 			}
 		}

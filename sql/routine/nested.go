@@ -138,7 +138,8 @@ func (n *nestedStatement) evaluateSimple(
 	rn := n.runner
 	env := &rn.Rows
 	locals := env.Push(p.simple.Locals)
-	if current = p.readVariables(v, locals); current && p.volatile {
+	current = p.readVariables(v, locals)
+	if current && p.volatile {
 		err = rn.UseTransaction(ctx)
 	}
 	if current && err == nil {
@@ -181,7 +182,8 @@ func (n *nestedStatement) evaluateQuery(
 	default:
 		return d, result.RowType.Fields[0].Type, nil
 	}
-	if e.Where = "query: " + n.source.Text; n.source.Kind != plpgsql.Expression && e.Code == pgerror.Syntax {
+	e.Where = "query: " + n.source.Text
+	if n.source.Kind != plpgsql.Expression && e.Code == pgerror.Syntax {
 		e.Where = n.Context()
 	}
 	return types.DNull, nil, e
@@ -255,7 +257,8 @@ func (n *nestedStatement) checkAllowed() error {
 				message = "EXECUTE of transaction commands is not implemented"
 			}
 		case *parser.Copy:
-			if message = "cannot COPY to/from client in PL/pgSQL"; n.sqlRoutine != nil {
+			message = "cannot COPY to/from client in PL/pgSQL"
+			if n.sqlRoutine != nil {
 				message = "cannot COPY to/from client in an SQL function"
 			}
 			if ast.File != "" {
@@ -362,7 +365,8 @@ func (e *planRun) read(
 			return count, err
 		}
 		for i := 0; i < b.Length && (limit == 0 || count < limit); i++ {
-			if count++; emit == nil {
+			count++
+			if emit == nil {
 				continue
 			}
 			for j := range e.row {
@@ -398,7 +402,8 @@ func (n *nestedStatement) runCall(
 	if err != nil || row == nil {
 		return result, err
 	}
-	if result.Count = 1; emit != nil {
+	result.Count = 1
+	if emit != nil {
 		err = emit(p.rowType, row)
 	}
 	return result, err
@@ -442,11 +447,13 @@ func (n *nestedStatement) runUtility(
 	out := &execution.Output{Env: rn.Env, Stores: true, StoredColumns: rn.Portals.IndirectColumns(p)}
 	defer out.Reset()
 	frame := rn.top()
-	if frame.lendsCommit = n.lendsCommit(); takesVariables(statement.AST) {
+	frame.lendsCommit = n.lendsCommit()
+	if takesVariables(statement.AST) {
 		rn.Planner.Substitution = &bind.Substitution{Variables: v, Inline: true}
 	}
 	tag, err := rn.RunUtility(ctx, p, nil, out)
-	if frame.lendsCommit, rn.Planner.Substitution = false, nil; err != nil {
+	frame.lendsCommit, rn.Planner.Substitution = false, nil
+	if err != nil {
 		return result, err
 	}
 	result = plpgsql.Result{Count: max(tag.Rows, out.Count), Tag: tag.Name, Utility: true}

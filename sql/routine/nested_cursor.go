@@ -97,7 +97,7 @@ func (n *nestedStatement) openQuery(
 	}
 	// WHERE CURRENT OF can refer to the rows of a query that locks them, which therefore needs a cursor's plan.
 	planned := parser.Node(query)
-	if q, ok := query.(*parser.Select); o.Updatable || ok && len(q.Locks) > 0 {
+	if q, ok := query.(*parser.Select); o.Updatable || (ok && len(q.Locks) > 0) {
 		planned = declare
 	}
 	view, err := rn.Tx.NestedView(ctx)

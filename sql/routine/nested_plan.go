@@ -49,8 +49,10 @@ const maxIdleRuns = 8
 
 // isValid reports whether a plan, which may be nil, can run with the current schema, settings and variables.
 func (p *nestedPlan) isValid(rn *Runner, v bind.Variables, want *types.T) bool {
-	if p == nil || p.Inline || p.cached.Plan.ReadsHistory || (p.Result == nil) != (want == nil) ||
-		want != nil && !sameVariableType(p.Result, want) {
+	if p == nil || p.Inline || p.cached.Plan.ReadsHistory {
+		return false
+	}
+	if (p.Result == nil) != (want == nil) || (want != nil && !sameVariableType(p.Result, want)) {
 		return false
 	}
 	if rn.refreshEnvironment(); p.generation != rn.cache.generation && !p.suits(rn) {
@@ -69,8 +71,8 @@ func (p *nestedPlan) isValid(rn *Runner, v bind.Variables, want *types.T) bool {
 func (p *nestedPlan) suits(rn *Runner) bool {
 	c, made, now := p.cached, &p.environment, &rn.cache.environment
 	// A plan without an epoch depends on something that only lasts for its transaction, such as the value of 'now'.
-	if made.schema != now.schema || made.authority != now.authority ||
-		c.Plan.Epoch == 0 && made.transaction != now.transaction {
+	hasExpired := c.Plan.Epoch == 0 && made.transaction != now.transaction
+	if hasExpired || made.schema != now.schema || made.authority != now.authority {
 		return false
 	}
 	unchanged := made.settings == now.settings && made.temporary == now.temporary
@@ -80,17 +82,18 @@ func (p *nestedPlan) suits(rn *Runner) bool {
 
 // sameVariableType reports whether a plan for values of one type serves for those of the other.
 func sameVariableType(a, b *types.T) bool {
-	return a == b || a.Equal(b) && a.DeclaredOID() == b.DeclaredOID() &&
-		slices.EqualFunc(a.Fields, b.Fields, func(f, g types.Field) bool {
-			return f.Name == g.Name && sameVariableType(f.Type, g.Type)
-		})
+	if a == b {
+		return true
+	}
+	sameField := func(f, g types.Field) bool { return f.Name == g.Name && sameVariableType(f.Type, g.Type) }
+	return a.Equal(b) && a.DeclaredOID() == b.DeclaredOID() && slices.EqualFunc(a.Fields, b.Fields, sameField)
 }
 
 // readVariables stores the values of the plan's parameters. It returns false if the plan does not suit them.
 func (p *nestedPlan) readVariables(v bind.Variables, values []types.Datum) bool {
 	for i := range p.References {
 		d, t, err := v.Read(&p.References[i])
-		if err != nil || t != p.Types[i] && !sameVariableType(t, p.Types[i]) {
+		if err != nil || (t != p.Types[i] && !sameVariableType(t, p.Types[i])) {
 			return false
 		}
 		if values[i].Set(d); t != p.Types[i] {
@@ -138,7 +141,8 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 	if err != nil || value == nil {
 		return nil, err
 	}
-	if p.simple = exec.NewRowExpression(value, len(p.References)); p.simple == nil {
+	p.simple = exec.NewRowExpression(value, len(p.References))
+	if p.simple == nil {
 		return nil, nil
 	}
 	p.finish(rn, rn.Planner.NewCachedPlan(bound))
@@ -197,7 +201,8 @@ func (p *nestedPlan) takeRun(ctx context.Context, rn *Runner, v bind.Variables) 
 		if e.executable, err = exec.Prepare(ctx, rn.Memory, p.cached.Plan); err != nil {
 			return nil, err
 		}
-		if e.env.Parameters = make([]types.Datum, len(p.References)); p.rowType != nil {
+		e.env.Parameters = make([]types.Datum, len(p.References))
+		if p.rowType != nil {
 			e.row = make([]types.Datum, len(p.rowType.Fields))
 		}
 	}

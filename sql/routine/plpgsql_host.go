@@ -74,7 +74,8 @@ func (h routineHost) RowType(ctx context.Context, names []string) (*types.T, err
 		return catalog.RowTypeOf(ctx, h.runner.Tx.Catalog, r)
 	}
 	t, err := catalog.TypeNamed(ctx, h.runner.Tx.Catalog, names[max(len(names)-2, 0):], nil, 0)
-	if pgerror.Code(err) == pgerror.UndefinedObject || err == nil && (!t.IsNamedRow() || t.Domain != 0) {
+	isOtherType := err == nil && (!t.IsNamedRow() || t.Domain != 0)
+	if isOtherType || pgerror.Code(err) == pgerror.UndefinedObject {
 		return nil, pgerror.Newf(pgerror.UndefinedTable, "relation \"%s\" does not exist", strings.Join(names, "."))
 	}
 	return t, err

@@ -68,7 +68,9 @@ func (rn *Runner) RunDo(ctx context.Context, n *parser.Do, p *statement.Prepared
 }
 
 // RunCall runs a client's CALL. It returns the procedure's output parameters as one row.
-func (rn *Runner) RunCall(ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output) error {
+func (rn *Runner) RunCall(
+	ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output,
+) error {
 	mayCommit, err := rn.beginRoutineStatement(ctx)
 	if err != nil {
 		return err

@@ -54,7 +54,8 @@ func (rn *Runner) compileSQL(
 			runner: rn, source: plpgsql.Source{Text: f.Body, SQL: f.Body}, statements: statements[i : i+1],
 			sqlRoutine: f,
 		}
-		if b.statements = append(b.statements, n); f.Standard != nil {
+		b.statements = append(b.statements, n)
+		if f.Standard != nil {
 			n.stored = f.Standard.Statements[i]
 		}
 	}
@@ -89,7 +90,8 @@ func (c *sqlCall) run(ctx context.Context) (types.Datum, error) {
 			return types.DNull, err
 		}
 	}
-	if c.running = -1; c.result.OID != types.VoidOID {
+	c.running = -1
+	if c.result.OID != types.VoidOID {
 		return types.DNull, bind.NoResult(c.result)
 	}
 	return types.DNull, nil
@@ -211,7 +213,7 @@ func (c *sqlCall) isRefused(n *nestedStatement) bool {
 	if !bind.IsPlanned(statement) {
 		return c.function.Volatility != 'v' || n.checkAllowed() != nil
 	}
-	return n.plan == nil || c.function.Volatility != 'v' && !n.plan.cached.Plan.ReadOnly
+	return n.plan == nil || (c.function.Volatility != 'v' && !n.plan.cached.Plan.ReadOnly)
 }
 
 // Function implements bind.FunctionVariables.

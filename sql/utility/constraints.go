@@ -31,7 +31,7 @@ func (u *Runner) runSetConstraints(ctx context.Context, n *parser.SetConstraints
 	}
 	u.Tx.Deferred.Set(constraints, n.Deferred)
 	// In a security-restricted operation, the pending triggers are the user's, and must not get the owner's rights.
-	if n.Deferred || u.Scope.RestrictedTo != "" && !u.Request.ForJob {
+	if n.Deferred || (u.Scope.RestrictedTo != "" && !u.Request.ForJob) {
 		return nil
 	}
 	return u.Control.CheckDeferred(ctx, false)

@@ -36,7 +36,8 @@ func (u *Runner) runBegin(ctx context.Context, t *parser.Transaction) (string, e
 		tag = "START TRANSACTION"
 	}
 	if u.Tx.State == transaction.InBlock {
-		u.Notices.Send("WARNING", pgerror.New(pgerror.ActiveSQLTransaction, "there is already a transaction in progress"))
+		u.Notices.Send("WARNING",
+			pgerror.New(pgerror.ActiveSQLTransaction, "there is already a transaction in progress"))
 	}
 	if err := u.Control.SetModes(ctx, &t.Modes); err != nil {
 		return "", err

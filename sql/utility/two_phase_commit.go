@@ -84,9 +84,10 @@ func (u *Runner) prepareKV(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	entry := &transaction.PreparedEntry{Txn: u.Tx.KV.Anchor(transaction.PreparedKey(name)), PreparedTransaction: catalog.PreparedTransaction{
+	entry := &transaction.PreparedEntry{Txn: u.Tx.KV.Anchor(transaction.PreparedKey(name)), Audited: u.Audit.Changes}
+	entry.PreparedTransaction = catalog.PreparedTransaction{
 		Name: name, XID: xid, Prepared: u.Types.StatementTime, Owner: owner, Database: database,
-	}, Audited: u.Audit.Changes}
+	}
 	if err := u.Cluster.StorePrepared(ctx, entry); err != nil {
 		return err
 	}

@@ -38,21 +38,23 @@ func (m *session) AutoIncrement(sequence types.OID, given types.Datum, call type
 		x.left, x.generating = call.Rows, false
 	}
 	x.left--
-	generates := given.Null || given.I == 0 && m.variables.mode&mysqltypes.ZeroIsValue == 0
-	if generates || x.skipping != nil && x.skipping.ID != q.ID {
+	generates := given.Null || (given.I == 0 && m.variables.mode&mysqltypes.ZeroIsValue == 0)
+	if generates || (x.skipping != nil && x.skipping.ID != q.ID) {
 		if err := m.skipGiven(ctx); err != nil {
 			return 0, err
 		}
 	}
 	if !generates {
-		if x.skipping, x.largest = q, max(x.largest, given.I); x.left <= 0 {
+		x.skipping, x.largest = q, max(x.largest, given.I)
+		if x.left <= 0 {
 			err = m.skipGiven(ctx)
 		}
 		return given.I, err
 	}
 	n, err = m.Sequences.Next(ctx, q, types.Call{First: !x.generating, Rows: max(x.left+1, 1)},
 		m.Tx.KV.NewestSeen())
-	if x.generating = true; len(x.generated) < 2*vector.Size {
+	x.generating = true
+	if len(x.generated) < 2*vector.Size {
 		x.generated = append(x.generated, n)
 	}
 	return n, err
@@ -62,7 +64,8 @@ func (m *session) AutoIncrement(sequence types.OID, given types.Datum, call type
 func (m *session) skipGiven(ctx context.Context) error {
 	x := &m.inserts
 	q, largest := x.skipping, x.largest
-	if x.skipping, x.largest = nil, 0; q == nil {
+	x.skipping, x.largest = nil, 0
+	if q == nil {
 		return nil
 	}
 	return m.Sequences.AdvancePast(ctx, q, largest)

@@ -86,7 +86,8 @@ func (m *session) sendWarnings() {
 	defer d.mu.Unlock()
 	for i := range d.conditions {
 		if c := &d.conditions[i]; c.unsent {
-			if c.unsent, sent = false, sent+1; sent <= maxSentWarnings {
+			c.unsent, sent = false, sent+1
+			if sent <= maxSentWarnings {
 				m.Notices.Send("WARNING", mysqltypes.Numbered(c.Error))
 			}
 		}

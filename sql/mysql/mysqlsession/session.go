@@ -184,7 +184,8 @@ func (m *session) AfterStatement(p *parser.Statement) {
 func (m *session) UndoStatement(e *pgerror.Error) bool {
 	marked := m.marked
 	m.marked = false
-	if !m.active() || m.Tx.State != transaction.InBlock || slices.Contains([]string{"08", "40", "58", "XX"}, e.Code[:2]) {
+	endsTransaction := slices.Contains([]string{"08", "40", "58", "XX"}, e.Code[:2])
+	if !m.active() || m.Tx.State != transaction.InBlock || endsTransaction {
 		return false
 	}
 	if !marked {

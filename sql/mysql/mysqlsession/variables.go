@@ -181,7 +181,8 @@ func (m *session) applyVariable(ctx context.Context, v *mysqltypes.Variable, val
 	switch v.Name {
 	case "autocommit":
 		was := m.variables.manualCommit
-		if m.variables.manualCommit = value == "0"; was && value == "1" && m.Tx.State == transaction.InBlock {
+		m.variables.manualCommit = value == "0"
+		if was && value == "1" && m.Tx.State == transaction.InBlock {
 			return m.commitImplicitly(ctx)
 		}
 	case "foreign_key_checks":
@@ -245,7 +246,7 @@ func clockOffset(text string) (int, bool) {
 	seconds := 0
 	for i, p := range parts {
 		n, err := strconv.Atoi(p)
-		if err != nil || n < 0 || i > 0 && n > 59 || n > 167 {
+		if err != nil || n < 0 || (i > 0 && n > 59) || n > 167 {
 			return 0, false
 		}
 		seconds = seconds*60 + n

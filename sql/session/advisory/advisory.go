@@ -71,8 +71,8 @@ func (a *Locks) Confirm(ctx context.Context) error {
 	return err
 }
 
-// explainLoss terminates the session if any of its lost locks was a session-level one, because the client would go on as
-// if it still held that. It then returns the reason, and otherwise err. It is safe for concurrent use.
+// explainLoss terminates the session if any of its lost locks was a session-level one, because the client would go on
+// as if it still held that. It then returns the reason, and otherwise err. It is safe for concurrent use.
 func (a *Locks) explainLoss(err error) error {
 	a.mu.Lock()
 	lost := a.forSession

@@ -19,7 +19,8 @@ var ErrEarlyOutput = errors.New("the result does not fit in the connection's buf
 type Work uint8
 
 const (
-	// FirstWork is everything that its transaction has done: an implicit transaction, or the first statement of a block.
+	// FirstWork is everything that its transaction has done: an implicit transaction, or the first statement of a
+	// block.
 	FirstWork Work = iota
 	// LaterWork is a statement or a commit that follows other statements of its transaction.
 	LaterWork
@@ -178,7 +179,8 @@ func (d *Decider) Decide(s Situation) Decision {
 
 func (d *Decider) afterStatement(s *Situation) Decision {
 	// While a request for a strong lock waits, other sessions queue behind it, and that alone can complete a cycle of
-	// waits. Running the statement again puts it behind them. PostgreSQL reorders the queue instead, with the same effect.
+	// waits. Running the statement again puts it behind them. PostgreSQL reorders the queue instead, with the same
+	// effect.
 	if s.Failure == QueueDeadlock {
 		d.yields++
 		return Decision{Action: RepeatStatement, MaxDelay: delay(d.yields), UnlessHeld: s.Youngest || d.yields > 1}
@@ -221,8 +223,8 @@ func (d *Decider) afterLaterWork(s *Situation) Decision {
 	case !s.Verifiable:
 		return Decision{Action: Report}
 	}
-	// The client may rely on its locks outside the database. An aborted transaction has lost them, a restart releases the
-	// advisory ones, and after a schema change it releases all. Other transactions wait, so the attempts are few.
+	// The client may rely on its locks outside the database. An aborted transaction has lost them, a restart releases
+	// the advisory ones, and after a schema change it releases all. Other transactions wait, so the attempts are few.
 	losesLocks := s.Failure >= Aborted || s.TookAdvisoryLock || (s.ChangedSchema && s.LockedRows)
 	schemaMayDiffer := s.ChangedSchema && s.Failure != RowConflict
 	if losesLocks || schemaMayDiffer || d.Reserved || d.retries >= minRetries {

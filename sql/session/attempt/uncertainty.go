@@ -35,7 +35,8 @@ type Query struct {
 	// Volatile is set if it has a volatile expression. CallsRoutines is set if it calls a user-defined routine, and
 	// CallsVolatile if such a routine is volatile.
 	Volatile, CallsRoutines, CallsVolatile bool
-	// ReadsOnce is set if it sends a single request. ScansOnce is set if it has a single scan that can take the barrier.
+	// ReadsOnce is set if it sends a single request. ScansOnce is set if it has a single scan that can take the
+	// barrier.
 	ReadsOnce, ScansOnce bool
 	// Large is set if the result is estimated to exceed MaxOptimisticRows. Streams is set if an earlier result of the
 	// plan has outgrown the connection's buffer.

@@ -58,7 +58,9 @@ func (a *Auditor) EndRequest() {
 // record writes a record with the identity of the session. It returns error 58030 if that fails, unless a superuser has
 // logged in, who may have to free disk space. The record is then in the node's log.
 func (a *Auditor) record(kind audit.Kind, attributes ...any) error {
-	identity := []any{"pid", a.Activity.PID, "user", a.Request.User, "role", a.Scope.CurrentUser(), "database", a.Request.Database}
+	identity := []any{
+		"pid", a.Activity.PID, "user", a.Request.User, "role", a.Scope.CurrentUser(), "database", a.Request.Database,
+	}
 	if a.Request.ForJob {
 		identity = append(identity, "job", true)
 	}
@@ -92,7 +94,8 @@ func (a *Auditor) RecordAction(kind audit.Kind, describe func() string, action f
 // statement returns the client's statement without its constants.
 func (a *Auditor) statement() string {
 	if a.text == "" {
-		a.text = a.syntax.RedactWith(postgres.Redactor{Text: a.sql, MaxBytes: dialect.MaxRecordedText, HidesNumbers: true})
+		a.text = a.syntax.RedactWith(
+			postgres.Redactor{Text: a.sql, MaxBytes: dialect.MaxRecordedText, HidesNumbers: true})
 	}
 	return a.text
 }

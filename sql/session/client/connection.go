@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
-// Connection is the connection to which a session writes its output. The output is buffered until the protocol requires a
-// flush or the buffer is full. As long as it is buffered, the session can discard it and retry the statement.
+// Connection is the connection to which a session writes its output. The output is buffered until the protocol requires
+// a flush or the buffer is full. As long as it is buffered, the session can discard it and retry the statement.
 type Connection interface {
 	// Columns describes the columns of the rows that follow (RowDescription).
 	Columns(columns []plan.ResultColumn, formats []int16)
@@ -54,11 +54,11 @@ type Connection interface {
 	// may commit. It does not wait for the message to arrive.
 	SyncFollows() bool
 
-	// Interrupt wakes the connection if it is blocked on a read or write, so that it checks sql.Session.Terminated. It is
-	// safe for concurrent use.
-	Interrupt()
-	// Wake tells the connection that notifications are waiting (see sql.Session.NextNotification). It does not block, and
+	// Interrupt wakes the connection if it is blocked on a read or write, so that it checks sql.Session.Terminated. It
 	// is safe for concurrent use.
+	Interrupt()
+	// Wake tells the connection that notifications are waiting (see sql.Session.NextNotification). It does not block,
+	// and is safe for concurrent use.
 	Wake()
 	// SendNotifications sends the notifications that are waiting, as the connection does between transactions.
 	SendNotifications()
@@ -129,8 +129,8 @@ type Description struct {
 	ColumnsFailed bool
 }
 
-// Release must be called before Connection.Rows sends buffered rows to the client. If it returns an error, the rows must
-// stay in the buffer, and Connection.Rows must return the error.
+// Release must be called before Connection.Rows sends buffered rows to the client. If it returns an error, the rows
+// must stay in the buffer, and Connection.Rows must return the error.
 func (r *Rows) Release() error {
 	if r.Query == nil {
 		return nil

@@ -53,7 +53,8 @@ type Step struct {
 	Parameters []types.Datum
 	Formats    []int16
 	Limit      int64
-	// output is a copy of the statement's result, which lies between the client.Connection.Mark positions begin and end.
+	// output is a copy of the statement's result, which lies between the client.Connection.Mark positions begin and
+	// end.
 	output     []byte
 	Begin, end int64
 }

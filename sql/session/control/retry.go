@@ -47,15 +47,16 @@ type Retrier struct {
 	// Rerun runs a logged statement in the middle of the statement that has failed.
 	Rerun func(context.Context, *Step) error
 
-	// start is the state from which a restart begins. Statements that do not use the KV transaction, such as SET, can lie
-	// between the start of the transaction and this mark.
+	// start is the state from which a restart begins. Statements that do not use the KV transaction, such as SET, can
+	// lie between the start of the transaction and this mark.
 	start Mark
 }
 
 // work is the state of one piece of work across its attempts.
 type work struct {
 	decider attempt.Decider
-	// from is the state that the next attempt begins in, and output is the client.Connection.Mark position of the work's output.
+	// from is the state that the next attempt begins in, and output is the client.Connection.Mark position of the
+	// work's output.
 	from   *Mark
 	output int64
 	// began is the timestamptz at which the first attempt began, and firstFailure is when it failed.
@@ -157,11 +158,13 @@ func (rt *Retrier) situation(ctx context.Context, w *work, err error) attempt.Si
 		w.reservation.tables = rt.Tx.Catalog.AddReservations(w.reservation.tables)
 	}
 	facts := attempt.Situation{
-		Failure: failure, Canceled: ctx.Err() != nil, Irreversible: rt.Tx.State == transaction.Idle || !rt.Control.canRetryFrom(w.from),
-		Spent: time.Duration(rt.Activity.Now()-w.began) * time.Microsecond, SinceFirstFailure: time.Since(w.firstFailure),
+		Failure: failure, Canceled: ctx.Err() != nil,
+		Irreversible:      rt.Tx.State == transaction.Idle || !rt.Control.canRetryFrom(w.from),
+		Spent:             time.Duration(rt.Activity.Now()-w.began) * time.Microsecond,
+		SinceFirstFailure: time.Since(w.firstFailure),
 		Transaction: attempt.Transaction{
 			InBlock: rt.Tx.State == transaction.InBlock, Alone: rt.Tx.AutoCommits(), Slow: rt.Tx.Slow,
-			StableSnapshot: rt.Tx.KV != nil && rt.Tx.KV.Options().StableSnapshot,
+			StableSnapshot: rt.Tx.HasStableSnapshot(),
 			ChangedModes:   rt.Tx.Modes != w.from.transaction.modes,
 			ChangedSchema:  rt.Tx.RanDDL, Migration: rt.Tx.IsMigration(),
 		},
@@ -210,8 +213,8 @@ func isYoungest(err error) bool {
 	})
 }
 
-// undoStatement carries out attempt.RepeatStatement after the error cause. If that is not possible after all, it returns
-// false and the error to report.
+// undoStatement carries out attempt.RepeatStatement after the error cause. If that is not possible after all, it
+// returns false and the error to report.
 func (rt *Retrier) undoStatement(
 	ctx context.Context, w *work, next attempt.Decision, cause error,
 ) (again bool, _ error) {
@@ -248,8 +251,8 @@ func (rt *Retrier) undoTransaction(
 	return err == nil, err
 }
 
-// restart returns the session to the start of the transaction. It fails if ctx ends. It fails with cause if the decision
-// was to keep the locks and reserve the tables, and that is not possible.
+// restart returns the session to the start of the transaction. It fails if ctx ends. It fails with cause if the
+// decision was to keep the locks and reserve the tables, and that is not possible.
 func (rt *Retrier) restart(ctx context.Context, w *work, next attempt.Decision, cause error) error {
 	if txn.IsDeadlock(cause) {
 		rt.Control.Counters.Deadlocks.Add(1)
@@ -301,10 +304,11 @@ func (rt *Retrier) RunEnd(ctx context.Context, t *parser.Transaction) (string, e
 				"%s AND CHAIN can only be used in transaction blocks", tag)
 		}
 		if !rt.Dialect.Rules().QuietEnd {
-			rt.Notices.Send("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
+			rt.Notices.Send("WARNING",
+				pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
 		}
 	}
-	isolation, readOnly, deferrable, namedLevel := rt.Tx.Isolation, rt.Tx.ReadOnly, rt.Tx.Deferrable, rt.Tx.NamedLevel
+	modes := rt.Tx.Modes
 	switch {
 	case tag == "ROLLBACK":
 		rt.Control.Rollback()
@@ -319,7 +323,8 @@ func (rt *Retrier) RunEnd(ctx context.Context, t *parser.Transaction) (string, e
 	if t.Chain {
 		rt.Types.TransactionTime = rt.Types.StatementTime
 		rt.Tx.Init()
-		rt.Tx.Isolation, rt.Tx.ReadOnly, rt.Tx.Deferrable, rt.Tx.NamedLevel = isolation, readOnly, deferrable, namedLevel
+		rt.Tx.Isolation, rt.Tx.NamedLevel = modes.Isolation, modes.NamedLevel
+		rt.Tx.ReadOnly, rt.Tx.Deferrable = modes.ReadOnly, modes.Deferrable
 		rt.Tx.State = transaction.InBlock
 	}
 	return tag, nil

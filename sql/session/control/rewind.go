@@ -21,8 +21,9 @@ import (
 // and retries all return to an earlier state with rewind.
 //
 // A retry undoes more than a rollback does, because the client has asked for each effect only once. An effect that
-// rewind cannot undo must call transaction.Transaction.PreventRetry. That happens by default for volatile built-in functions
-// (types.Overload.PreventsRetry) and for utility statements. A test fails for a field that has not been classified.
+// rewind cannot undo must call transaction.Transaction.PreventRetry. That happens by default for volatile built-in
+// functions (types.Overload.PreventsRetry) and for utility statements. A test fails for a field that has not been
+// classified.
 
 // markKind is a set of flags that say how a mark will be used. Without any, the mark is a savepoint.
 type markKind uint8
@@ -103,7 +104,8 @@ func (ctl *Control) mark(m *Mark, kind markKind) {
 		t.catalog, t.tableLocks = ctl.Tx.Catalog.Savepoint(), ctl.Tx.Catalog.Locker().Savepoint()
 	}
 	t.state, t.modes = ctl.Tx.State, ctl.Tx.Modes
-	m.advisory, m.constraints, m.notifications = ctl.Advisory.Latest(), ctl.Tx.Deferred.Savepoint(), ctl.Notifications.Mark()
+	m.advisory, m.notifications = ctl.Advisory.Latest(), ctl.Notifications.Mark()
+	m.constraints = ctl.Tx.Deferred.Savepoint()
 	m.largeObjects, m.settings = ctl.Tx.LargeObjects, ctl.Settings.Snapshot()
 	if kind&forRetry == 0 {
 		return
@@ -130,7 +132,8 @@ func (ctl *Control) bytesKeptBy(m, previous *Mark) int64 {
 // canRetryFrom reports whether a rewind would undo everything that the session has done since a mark.
 func (ctl *Control) canRetryFrom(m *Mark) bool {
 	repeatsCommittedWork := m.isWhole() && ctl.Tx.Continued
-	return ctl.Tx.Irreversible.Load() == m.irreversible && !repeatsCommittedWork && ctl.Portals.CanRewindCursors(&m.cursors)
+	hasLastingEffect := ctl.Tx.Irreversible.Load() != m.irreversible
+	return !hasLastingEffect && !repeatsCommittedWork && ctl.Portals.CanRewindCursors(&m.cursors)
 }
 
 // rewindToStart undoes the whole transaction. At its start, everything that a rollback restores was empty, except for
@@ -213,8 +216,8 @@ func (ctl *Control) rewindForRetry(m *Mark) {
 	ctl.Settings.Rewind(m.settings)
 	ctl.Portals.RewindCursors(&m.cursors)
 	ctl.Statements.RemoveSince(m.prepared)
-	// The retry draws new sequence values, like one by the client. But an INSERT that has deferred its checks runs again
-	// only to report a duplicate key. PostgreSQL would have run it once, so it should not leave a larger gap.
+	// The retry draws new sequence values, like one by the client. But an INSERT that has deferred its checks runs
+	// again only to report a duplicate key. PostgreSQL would have run it once, so it should not leave a larger gap.
 	ctl.Sequences.Rewind(m.sequences, ctl.Tx.DeferredChecks)
 	ctl.Tx.DeferredChecks = false
 	ctl.Types.Random = nil

@@ -94,7 +94,7 @@ func (ctl *Control) RunRelease(name string) error {
 }
 
 func (ctl *Control) RunRollbackTo(ctx context.Context, name string) error {
-	if ctl.Tx.State != transaction.InBlock && ctl.Tx.State != transaction.FailedBlock {
+	if !ctl.Tx.HasBlock() {
 		return pgerror.New(pgerror.NoActiveSQLTransaction,
 			"ROLLBACK TO SAVEPOINT can only be used in transaction blocks")
 	}

@@ -31,7 +31,8 @@ func (o *Output) Reset() {
 
 // SendColumns sends a RowDescription, if the protocol requires one.
 func (o *Output) SendColumns(columns []plan.ResultColumn) {
-	if o.StoredColumns = columns; o.Describe {
+	o.StoredColumns = columns
+	if o.Describe {
 		o.Env.Client.Columns(columns, nil)
 	}
 }

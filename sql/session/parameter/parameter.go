@@ -23,8 +23,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Editor runs SET, RESET and SHOW. It validates values and checks privileges before they reach scope.Settings, and knows
-// the parameters that stand for other state, such as transaction_isolation and role.
+// Editor runs SET, RESET and SHOW. It validates values and checks privileges before they reach scope.Settings, and
+// knows the parameters that stand for other state, such as transaction_isolation and role.
 type Editor struct {
 	Request  *client.Request
 	Types    *types.Context
@@ -395,7 +395,8 @@ func (ed *Editor) SetSetting(_ context.Context, name string, value types.Datum, 
 	if err != nil {
 		return "", err
 	}
-	if ed.Scope.Sponsor() != "" && !ed.Guard.IsSuperuser(ed.Scope.CallUser()) { // The sponsor's SQL would run under the new value.
+	// The sponsor's SQL would run under the new value.
+	if ed.Scope.Sponsor() != "" && !ed.Guard.IsSuperuser(ed.Scope.CallUser()) {
 		return "", scope.NotForJob("set parameter " + strconv.Quote(name))
 	}
 	if value.Null {

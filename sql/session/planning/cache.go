@@ -99,7 +99,8 @@ func (pl *Planner) BindingIsCurrent(c *Cached) bool {
 	return pl.Scope.Binding == c.Names && pl.SuitsSettings(c)
 }
 
-// SuitsSettings reports whether a plan was made for the present isolation level and values of the settings that it uses.
+// SuitsSettings reports whether a plan was made for the present isolation level and values of the settings that it
+// uses.
 func (pl *Planner) SuitsSettings(c *Cached) bool {
 	for i, name := range c.Plan.Settings {
 		if pl.Settings.Value(name) != c.settings[i] {
@@ -130,7 +131,8 @@ func (pl *Planner) GenericPlan(
 ) (*Cached, error) {
 	source, isShared := request.Source, request.Literals == nil
 	key := planKey{
-		text: text, dialect: source.Syntax, names: pl.Scope.Binding, types: typesKey(declared), rechecks: pl.Tx.Rechecks(),
+		text: text, dialect: source.Syntax, names: pl.Scope.Binding, types: typesKey(declared),
+		rechecks: pl.Tx.Rechecks(),
 	}
 	if c := pl.Cache.plans.Get(key); isShared && pl.IsValid(c) {
 		if ok, err := c.Lock(ctx, pl.Tx.Catalog); ok || err != nil {

@@ -145,7 +145,8 @@ func (m *ViewMaintainer) planned(
 	if v.IncrementalView, err = planView(c, view, sources...); err != nil {
 		return nil, err
 	}
-	if v.lockedRelations = r.lockedRelations; r.uncommitted {
+	v.lockedRelations = r.lockedRelations
+	if r.uncommitted {
 		v.transaction = x
 	}
 	m.views[view.ID] = v

@@ -175,7 +175,7 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	})
 	if err == nil {
 		err = pl.Guard.CheckHistoricalUse(r.relations)
-		pl.Tx.GuardsHistory = pl.Tx.GuardsHistory || guarded && built.CallsRoutines
+		pl.Tx.GuardsHistory = pl.Tx.GuardsHistory || (guarded && built.CallsRoutines)
 	}
 	if err != nil {
 		return nil, err
@@ -187,7 +187,8 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
 	hasComputedColumns := func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 }
 	searchesByLiterals := len(request.Open) > 0 && built.Tag != plan.TagInsert
-	c.NeedsLiterals = built.DependsOnLiterals || (searchesByLiterals && slices.ContainsFunc(r.Tables, hasComputedColumns))
+	c.NeedsLiterals = built.DependsOnLiterals ||
+		(searchesByLiterals && slices.ContainsFunc(r.Tables, hasComputedColumns))
 	if r.uncommitted || pin != pl.pinOf(source) { // The epoch may be later than the pin.
 		copied := *built
 		copied.Epoch = 0

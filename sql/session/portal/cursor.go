@@ -115,8 +115,10 @@ func (ps *Set) OpenCursor(
 		return nil, err
 	}
 	portal := ps.Create(n.Name, q, parameters, nil)
-	noScroll := n.NoScroll || !n.Scroll && !c.Plan.ReadOnly // A cursor that locks rows cannot move backward.
-	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: ps.Env.NewRowList}
+	noScroll := n.NoScroll || (!n.Scroll && !c.Plan.ReadOnly) // A cursor that locks rows cannot move backward.
+	portal.cursor = &cursor{
+		declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: ps.Env.NewRowList,
+	}
 	portal.cursor.asOpener, portal.cursor.sponsored = ps.Guard.KeepRestriction(), ps.Scope.Sponsor() != ""
 	portal.created = ps.Activity.QueryStart
 	switch {
@@ -244,7 +246,8 @@ func (p *Portal) readRow(ctx context.Context) (_ []types.Datum, err error) {
 	for j, at := range p.query.Columns {
 		row[j] = p.batch.Columns[at].Datum(i)
 	}
-	if p.next++; p.next == p.batch.Length {
+	p.next++
+	if p.next == p.batch.Length {
 		p.batch = nil
 	}
 	c.read++
@@ -287,7 +290,7 @@ func (p *Portal) row(ctx context.Context, n int64) ([]types.Datum, error) {
 		return nil, nil
 	}
 	if n <= c.read {
-		if c.keep == keepNone || n <= c.skipped || c.noScroll && n <= c.position {
+		if c.keep == keepNone || n <= c.skipped || (c.noScroll && n <= c.position) {
 			return nil, errForwardOnly()
 		}
 		return c.rows.Row(int(n - 1 - c.skipped))
@@ -326,7 +329,8 @@ func (p *Portal) fetch(
 		if err != nil {
 			return count, err
 		}
-		if c.current = row; row == nil {
+		c.current = row
+		if row == nil {
 			c.position = c.read + 1
 			return count, nil
 		}
@@ -449,8 +453,10 @@ func (p *Portal) fetchAt(ctx context.Context, n int64, emit func([]types.Datum) 
 	if err != nil {
 		return 0, err
 	}
-	if c.current = row; row == nil {
-		if c.position = 0; n > 0 {
+	c.current = row
+	if row == nil {
+		c.position = 0
+		if n > 0 {
 			c.position = c.read + 1
 		}
 		return 0, nil
@@ -475,7 +481,8 @@ func (ps *Set) runCursor(ctx context.Context, p *Portal, limit int64) (suspended
 func (ps *Set) RunCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
 		ps.closeIf(func(p *Portal) bool {
-			return !p.running && (p.cursor == nil || !p.cursor.pinned) && ps.checkCursorUse(p) == nil
+			isPinned := p.cursor != nil && p.cursor.pinned
+			return !p.running && !isPinned && ps.checkCursorUse(p) == nil
 		})
 		return "CLOSE CURSOR ALL", nil
 	}
@@ -513,7 +520,9 @@ func (ps *Set) OpenStored(
 ) (*Portal, error) {
 	p := ps.Create(name, source, nil, nil)
 	p.Columns, p.Started, p.Done, p.created = columns, true, true, ps.Activity.QueryStart
-	p.cursor = &cursor{declared: true, noScroll: noScroll, keep: keepAll, rows: out.Stored, read: out.Count, ended: true}
+	p.cursor = &cursor{
+		declared: true, noScroll: noScroll, keep: keepAll, rows: out.Stored, read: out.Count, ended: true,
+	}
 	if err := ps.charge(p); err != nil {
 		ps.Close(p)
 		return nil, err
@@ -547,8 +556,8 @@ func (p *Portal) ReadAhead(rows int64) {
 	}
 }
 
-// FetchNext returns the next row of a cursor, which the caller may keep, or nil at the end. It returns the errors of the
-// query.
+// FetchNext returns the next row of a cursor, which the caller may keep, or nil at the end. It returns the errors of
+// the query.
 func (p *Portal) FetchNext(ctx context.Context) (row []types.Datum, err error) {
 	_, err = p.fetch(ctx, 1, func(r []types.Datum) error {
 		row = r

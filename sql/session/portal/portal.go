@@ -78,7 +78,8 @@ type Portal struct {
 	// utility statement, which may commit.
 	Held bool
 
-	// statement.statementBytes is the memory size of the portal's prepared statement. bytes is the memory charged for the portal.
+	// statementBytes is the memory size of the portal's prepared statement. bytes is the memory charged for
+	// the portal.
 	statementBytes, bytes int64
 }
 
@@ -116,7 +117,7 @@ func (p *Portal) Tag() client.CommandTag {
 
 // CheckRunnable refuses a portal that has failed, is running, or has finished a statement that returns no rows.
 func (p *Portal) CheckRunnable() error {
-	if p.Failed || p.running || p.Done && p.Columns == nil {
+	if p.Failed || p.running || (p.Done && p.Columns == nil) {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.Name)
 	}
 	return nil
@@ -143,8 +144,8 @@ type Set struct {
 	// CanRestart reports whether a restart of the transaction would undo everything that it has done.
 	CanRestart func() bool
 
-	// mayDefer is the method value mayDeferChecks, which would otherwise be allocated for each statement. outputBegin is
-	// the client.Connection.Mark position at which the running INSERT began.
+	// mayDefer is the method value mayDeferChecks, which would otherwise be allocated for each statement. outputBegin
+	// is the client.Connection.Mark position at which the running INSERT began.
 	mayDefer    func() bool
 	outputBegin int64
 	// rows is reused as the argument of client.Connection.Rows.
@@ -270,7 +271,7 @@ func (ps *Set) Fail(after int64) {
 func (ps *Set) ResetForRetry() {
 	for _, p := range ps.byName {
 		switch {
-		case p.Held || !p.Started || p.Done && p.cursor == nil:
+		case p.Held || !p.Started || (p.Done && p.cursor == nil):
 		case p.cursor != nil && p.cursor.declared:
 			ps.Close(p)
 		default:

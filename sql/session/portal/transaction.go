@@ -160,7 +160,12 @@ func (ps *Set) TablesInUse() (read []*catalog.Table, plans []*plan.Plan) {
 	plans = ps.Tx.Callers.Plans()
 	for _, p := range ps.byName {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
-		if c := p.Prepared.Cached; c != nil && (p.query != nil || p.Done && !p.Held && !p.Failed && c.Plan.ReadOnly) {
+		c := p.Prepared.Cached
+		if c == nil {
+			continue
+		}
+		isFinishedQuery := p.Done && !p.Held && !p.Failed && c.Plan.ReadOnly
+		if p.query != nil || isFinishedQuery {
 			read, plans = append(read, c.Tables...), append(plans, c.Plan)
 		}
 	}

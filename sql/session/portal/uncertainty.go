@@ -12,8 +12,9 @@ import (
 func (ps *Set) guardAgainstUncertainty(ctx context.Context, p *Portal) error {
 	c := p.Prepared.Cached
 	q := attempt.Query{
-		ReadCommitted: ps.Tx.Rechecks(), ReadOnlyTransaction: ps.Tx.ReadOnly, Alone: ps.Tx.AutoCommits(), Retried: ps.Tx.Retried,
-		Irreversible: ps.Tx.Irreversible.Load() > 0, Cursor: p.cursor != nil, Limited: p.Limited,
+		ReadCommitted: ps.Tx.Rechecks(), ReadOnlyTransaction: ps.Tx.ReadOnly, Alone: ps.Tx.AutoCommits(),
+		Retried: ps.Tx.Retried, Irreversible: ps.Tx.Irreversible.Load() > 0,
+		Cursor: p.cursor != nil, Limited: p.Limited,
 		Writes: !c.Plan.ReadOnly, Select: c.Plan.Tag == plan.TagSelect, NoTables: len(c.Tables) == 0,
 		Volatile: c.Plan.Volatile, CallsRoutines: c.Plan.CallsRoutines, CallsVolatile: c.Plan.CallsVolatileRoutines,
 		ReadsOnce: c.ReadsOnce,

@@ -153,7 +153,10 @@ func (gd *Guard) AssumeSize(ctx context.Context, t *catalog.Table, rows float64,
 	if err == nil && !rights.Owns(x.CurrentDatabase()) {
 		err = rights.Require(t, catalog.MayMaintain)
 	}
-	if err := cmp.Or(err, gd.Tx.CheckWritable("a change of statistics")); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := gd.Tx.CheckWritable("a change of statistics"); err != nil {
 		return err
 	}
 	if math.IsNaN(rows) || rows >= math.MaxInt64 {

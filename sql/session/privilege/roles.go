@@ -60,8 +60,8 @@ func (gd *Guard) actRestricted(role string) (restore func()) {
 	return restore
 }
 
-// MaintainAs is RestrictTo for a maintenance command. Since PostgreSQL 17 it always has scope.SafeSearchPath, because a third
-// role may be able to create objects in the user's path.
+// MaintainAs is RestrictTo for a maintenance command. Since PostgreSQL 17 it always has scope.SafeSearchPath, because a
+// third role may be able to create objects in the user's path.
 func (gd *Guard) MaintainAs(owner string) (restore func()) {
 	restore = gd.RestrictTo(owner)
 	if gd.Settings.Current.Version.Major() >= 17 || gd.mayImposeVersionOn(owner) {

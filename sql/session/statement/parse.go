@@ -74,7 +74,8 @@ func (c *Cache) lookupFingerprint(
 	text string, l *postgres.Literals, parse parseFunc,
 ) (e *statementEntry, again bool, err error) {
 	shape := string(l.Fingerprint)
-	if e = c.statements.Get(shape); e != nil && e.list == nil {
+	e = c.statements.Get(shape)
+	if e != nil && e.list == nil {
 		e = c.statements.Get(string(appendFixed(l.Fingerprint, text, l, e.fixed)))
 	}
 	if e != nil {
@@ -184,15 +185,15 @@ func (ss *Set) newPrepared(text string, statements []parser.Statement, e *statem
 	return list
 }
 
-// ParseCached parses a query string in the given syntax, or takes its statements from the node's cache. It returns error
-// 42601 for bad syntax, and 53200 if there is no memory for the syntax trees.
+// ParseCached parses a query string in the given syntax, or takes its statements from the node's cache. It returns
+// error 42601 for bad syntax, and 53200 if there is no memory for the syntax trees.
 func (ss *Set) ParseCached(d dialect.Syntax, text string) ([]parser.Statement, error) {
 	return ss.Cache.parse(d.KeyPrefix(), text,
 		func(text string) ([]parser.Statement, error) { return ss.parseIn(d, text) })
 }
 
-// ParseNested is ParseCached for SQL that the client has not sent, which has PostgreSQL's dialect whatever the session's
-// is. The caller must account for the syntax trees.
+// ParseNested is ParseCached for SQL that the client has not sent, which has PostgreSQL's dialect whatever the
+// session's is. The caller must account for the syntax trees.
 func (ss *Set) ParseNested(ctx context.Context, text string) ([]parser.Statement, error) {
 	return ss.Cache.parse(dialect.Syntax{}.KeyPrefix(), text, func(text string) ([]parser.Statement, error) {
 		return postgres.Grammar.ParseWithin(ctx, ss.Memory, text)

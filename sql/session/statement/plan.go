@@ -57,7 +57,7 @@ func (ss *Set) CustomPlan(ctx context.Context, p *Prepared, values []types.Datum
 		return nil, nil
 	}
 	custom, err := ss.Planner.Plan(ctx, new(p.request(values)))
-	if err != nil || !c.Plan.ReadsHistory && !ss.Planner.DiffersFromGeneric(ctx, c, custom) {
+	if err != nil || (!c.Plan.ReadsHistory && !ss.Planner.DiffersFromGeneric(ctx, c, custom)) {
 		return nil, err
 	}
 	if c.Plan.ReadsHistory && !SameColumns(c.ResultColumns(), custom.ResultColumns()) {

@@ -73,7 +73,10 @@ func (g *Gate) ReleaseSlot() {
 }
 
 func (g *Gate) mayHoldLocks() bool {
-	return g.Tx.Statements > 0 || g.Tx.RanDDL || g.Advisory.HoldsAny() || g.Tx.KV != nil && g.Tx.KV.MayBlockOthers()
+	if g.Tx.Statements > 0 || g.Tx.RanDDL || g.Advisory.HoldsAny() {
+		return true
+	}
+	return g.Tx.KV != nil && g.Tx.KV.MayBlockOthers()
 }
 
 // UseBudget charges the session to the role that has logged in, so that SET ROLE cannot escape from a budget.

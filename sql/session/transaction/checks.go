@@ -48,7 +48,7 @@ func (tx *Transaction) CheckWritable(what string) error {
 // it reads at a fixed timestamp. what names the statement.
 func (tx *Transaction) CheckWritableIn(ctx context.Context, schema catalog.ID, what string) error {
 	if tx.ReadOnly && !tx.KV.Options().ReadOnly {
-		if d, err := tx.Catalog.SchemaByID(ctx, schema); err != nil || d != nil && d.IsTemporary() {
+		if d, err := tx.Catalog.SchemaByID(ctx, schema); err != nil || (d != nil && d.IsTemporary()) {
 			return err
 		}
 	}
@@ -100,7 +100,8 @@ func (tx *Transaction) BeginScan(t *catalog.Table) (done func()) {
 // CheckNotScanned returns error 55006 if a plan writes to the table that a schema change is reading.
 func (tx *Transaction) CheckNotScanned(uses []catalog.TableUse) error {
 	if tx.scanned != nil && slices.Contains(uses, catalog.TableUse{ID: tx.scanned.ID, Mode: lock.RowExclusive}) {
-		return pgerror.Newf(pgerror.ObjectInUse, "cannot modify %q while a schema change is reading it", tx.scanned.Name)
+		return pgerror.Newf(pgerror.ObjectInUse, "cannot modify %q while a schema change is reading it",
+			tx.scanned.Name)
 	}
 	return nil
 }

@@ -33,7 +33,8 @@ func (tx *Transaction) TakeCertainSnapshot(ctx context.Context) error {
 func (tx *Transaction) awaitSerializableWriters() {
 	defer tx.Activity.AwaitedWriters.Store(nil)
 	var first []catalog.Activity
-	_, _ = monitor.Poll(tx.Types.Ctx, math.MaxInt64, func() (bool, error) { // The caller notices the end of the context.
+	// The caller notices the end of the context.
+	_, _ = monitor.Poll(tx.Types.Ctx, math.MaxInt64, func() (bool, error) {
 		sessions := tx.Peers.AskAll(tx.Types.Ctx, &peer.Request{Sessions: true}).Sessions
 		if first == nil {
 			first = sessions
@@ -76,7 +77,9 @@ func (tx *Transaction) waitForSafeSnapshot() hlc.Timestamp {
 }
 
 // PastTimestamp converts the value of an operand, and checks that it is not in the future.
-func (tx *Transaction) PastTimestamp(ctx context.Context, kind *types.T, value types.Datum) (at hlc.Timestamp, err error) {
+func (tx *Transaction) PastTimestamp(
+	ctx context.Context, kind *types.T, value types.Datum,
+) (at hlc.Timestamp, err error) {
 	if value.Null {
 		return at, pgerror.New(pgerror.NullValueNotAllowed, "AS OF SYSTEM TIME must not be NULL")
 	}

@@ -195,6 +195,14 @@ func (tx *Transaction) beginAttempt() {
 	tx.RanDDL, tx.GuardsHistory, tx.ShowedTemporary, tx.Slow, tx.FirstDraw = false, false, false, false, hlc.Timestamp{}
 }
 
+// HasBlock reports whether the session is in a transaction block, which may have failed.
+func (tx *Transaction) HasBlock() bool { return tx.State == InBlock || tx.State == FailedBlock }
+
+// HasStableSnapshot reports whether the KV transaction has begun with a snapshot that must not move.
+func (tx *Transaction) HasStableSnapshot() bool {
+	return tx.KV != nil && tx.KV.Options().StableSnapshot
+}
+
 // AutoCommits reports whether the running statement is the only one of an implicit transaction.
 func (tx *Transaction) AutoCommits() bool {
 	return tx.State == Implicit && !tx.MultiStatement && !tx.Pipelined && !tx.MoreFollows && !tx.InRoutine()
@@ -215,7 +223,7 @@ func (tx *Transaction) Open() {
 	tx.BeginImplicit()
 	o := txn.Options{Name: "sql", Isolation: IsolationLevel(tx.Isolation), AsOf: tx.AsOf, Snapshot: tx.imported}
 	o.StableSnapshot = tx.NamedLevel && !tx.Dialect.Rules().FlexibleSnapshots
-	o.LateCommit = o.StableSnapshot || tx.State == InBlock && o.Isolation.IsWeak()
+	o.LateCommit = o.StableSnapshot || (tx.State == InBlock && o.Isolation.IsWeak())
 	o.ReadOnly = tx.ReadOnly && tx.Scope.TemporarySchema == "" // READ ONLY does not apply to temporary relations.
 	if tx.Deferrable && tx.ReadOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
 		o.AsOf = tx.waitForSafeSnapshot()

@@ -98,7 +98,9 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 }
 
 // copyFrom runs COPY table FROM STDIN and returns the number of rows.
-func (cp *Copier) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.Format, p *statement.Prepared) (int64, error) {
+func (cp *Copier) copyFrom(
+	ctx context.Context, n *parser.Copy, format *copyio.Format, p *statement.Prepared,
+) (int64, error) {
 	var in *copyio.Reader
 	meter, end := cp.Activity.BeginProgress(catalog.Progress{Command: "COPY FROM"})
 	defer end()
@@ -289,7 +291,9 @@ func runToEnd(ctx context.Context, env *exec.Env, insert *plan.Plan) (int64, err
 }
 
 // copyTo runs COPY TO STDOUT and returns the number of rows.
-func (cp *Copier) copyTo(ctx context.Context, n *parser.Copy, format *copyio.Format, p *statement.Prepared) (int64, error) {
+func (cp *Copier) copyTo(
+	ctx context.Context, n *parser.Copy, format *copyio.Format, p *statement.Prepared,
+) (int64, error) {
 	query, names, err := cp.query(ctx, n, format)
 	if err != nil {
 		return 0, err
@@ -468,8 +472,8 @@ func (cp *Copier) IOEnv() copyio.Env {
 	return copyio.Env{Types: cp.Types, Account: cp.Account, ClientError: client.Error, Notice: notice}
 }
 
-// Load writes rows as a task of a bulk load that a superuser has begun, and returns their number. It returns the errors of
-// COPY FROM.
+// Load writes rows as a task of a bulk load that a superuser has begun, and returns their number. It returns the errors
+// of COPY FROM.
 func (cp *Copier) Load(
 	ctx context.Context, table *catalog.Table, names []string, open copyio.OpenSource,
 ) (int64, error) {

@@ -24,7 +24,9 @@ func (ch *Changer) vacateDatabase(ctx context.Context, what, name string, force 
 	var sessions []catalog.Activity
 	vacant, err := monitor.Poll(ctx, vacateTimeout, func() (bool, error) {
 		all := ch.Peers.AskAll(ctx, &peer.Request{Sessions: true}).Sessions
-		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name || a.PID == ch.Activity.PID })
+		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool {
+			return a.Database != name || a.PID == ch.Activity.PID
+		})
 		for i := 0; force && i < len(sessions); i++ {
 			if _, err := ch.Monitor.TerminateBackend(ctx, sessions[i].PID); err != nil {
 				return false, err

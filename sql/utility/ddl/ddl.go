@@ -120,8 +120,8 @@ func (ch *Changer) Run(ctx context.Context, p *statement.Prepared) (string, erro
 	err := ch.runRepeatably(ctx, func() (err error) {
 		defer ch.Tx.SetChangingSchema(true)()
 		defer ch.Scope.SetBarred(ch.Scope.Barred || isMaintenance(n))()
-		env, ctx := ch.statementEnv(ch.Scope.StatementUser(), text, ch.Statements.Following(p)), txn.OnBehalfOf(ctx, ch.Tx.KV)
-		tag, err = schemachange.ExecuteWithEvents(ctx, env, n)
+		env := ch.statementEnv(ch.Scope.StatementUser(), text, ch.Statements.Following(p))
+		tag, err = schemachange.ExecuteWithEvents(txn.OnBehalfOf(ctx, ch.Tx.KV), env, n)
 		return err
 	})
 	if err == nil {
@@ -203,7 +203,7 @@ func (ch *Changer) forbidReindexInBlock(n *parser.Reindex) error {
 func (ch *Changer) hideConnectionString(p *statement.Prepared) {
 	alter, _ := p.Statement.AST.(*parser.AlterSubscription)
 	_, create := p.Statement.AST.(*parser.CreateSubscription)
-	if create || alter != nil && alter.Action == parser.SetSubscriptionConnection {
+	if create || (alter != nil && alter.Action == parser.SetSubscriptionConnection) {
 		ch.Activity.ReplaceQuery(p.Syntax.Redact(p.Statement.Text))
 	}
 }

@@ -31,7 +31,8 @@ func (ch *Changer) statementEnv(user, text string, following iter.Seq[parser.Nod
 	return schemachange.NewEnv(schemachange.Config{
 		Txn: ch.Tx.KV, Catalog: ch.Tx.Catalog, Manager: ch.Manager, DB: ch.DB,
 		Jobs: ch.Jobs, Types: ch.Types, Text: text, AutoCommit: ch.Tx.AutoCommits(),
-		User: user, SessionUser: ch.Scope.SessionUser(), Notice: ch.Notices.Send, Restricted: ch.Scope.RestrictedTo != "",
+		User: user, SessionUser: ch.Scope.SessionUser(), Notice: ch.Notices.Send,
+		Restricted:   ch.Scope.RestrictedTo != "",
 		Substitution: ch.Planner.Substitution, Trigger: ch.Planner.TriggerOfStatement(), Logger: ch.Logger,
 		SkipForeignKeyChecks: ch.Dialect.Rules().SkipsForeignKeys, Following: following, Extension: ch.Scope.Extension,
 		Session: schemachange.Session{
@@ -39,7 +40,8 @@ func (ch *Changer) statementEnv(user, text string, following iter.Seq[parser.Nod
 			Internal:     ch.SealedQuery, InternalAs: ch.internalQueryAs, ChangeSettings: ch.Parameters.ChangeDefaults,
 			FireTruncateTriggers: ch.fireTruncateTriggers, FillIncrementalView: ch.Views.Fill,
 			AllowHistory:     ch.Planner.AllowHistory,
-			CallEventTrigger: ch.Routines.CallEventTrigger, Replica: ch.Settings.Current.Replica, RunScript: ch.Routines.RunExtensionScript,
+			CallEventTrigger: ch.Routines.CallEventTrigger, Replica: ch.Settings.Current.Replica,
+			RunScript:      ch.Routines.RunExtensionScript,
 			BeginTemporary: ch.Temporary.Begin, VacateDatabase: ch.vacateDatabase,
 			ActAs: ch.Guard.MaintainAs, LoadAs: ch.Guard.RestrictTo, ValidateAs: ch.Guard.ValidateAs,
 			ForbidBlock: ch.Tx.ForbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](ch.Services),

@@ -141,7 +141,7 @@ func readsIndex(n plan.Node, t *catalog.Table, ix *catalog.Index) bool {
 	case *plan.LookupJoin:
 		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
 	}
-	return reads && ix.ID != t.Primary.ID ||
+	return (reads && ix.ID != t.Primary.ID) ||
 		slices.ContainsFunc(n.Inputs(), func(input plan.Node) bool { return readsIndex(input, t, ix) })
 }
 
