@@ -69,7 +69,7 @@ func (s *Server) runForJob(
 	defer session.endRequest()
 	if !l.AsOf.IsEmpty() {
 		session.tx.BeginImplicit()
-		session.tx.AsOf, session.tx.ReadOnly = l.AsOf, true
+		session.tx.ReadHistory(l.AsOf)
 	}
 	attempt := func() error {
 		session.guard.WorkFor("")

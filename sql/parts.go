@@ -77,9 +77,8 @@ func (s *Session) connectState() {
 	}
 	s.kept.Temporary = scope.Temporary{Jobs: c.Jobs, Advisory: &s.kept.Advisory, Scope: &s.kept.Scope}
 	s.tx = transaction.Transaction{
-		Cluster: &node.cluster, Clock: c.Clock, DB: c.DB, Logger: c.Logger, Manager: c.Catalog, Peers: &node.peers,
-		Request: &s.request, Types: &s.types, Notices: &s.notices, Activity: &s.activity, Advisory: &s.kept.Advisory,
-		Settings: &s.kept.Settings, Scope: &s.kept.Scope, Dialect: s.kept.Dialect,
+		Cluster: &node.cluster, Request: &s.request, Types: &s.types, Notices: &s.notices, Activity: &s.activity,
+		Advisory: &s.kept.Advisory, Settings: &s.kept.Settings, Scope: &s.kept.Scope, Dialect: s.kept.Dialect,
 		Limits: catalog.Limits{Account: &s.account, Quota: s.schemaQuota, SessionUser: s.kept.Scope.SessionUser},
 	}
 	s.guard = privilege.Guard{
@@ -155,9 +154,7 @@ func (s *Session) connectControl() {
 		s.control.TakeFault = c.TakeCommitFault
 	}
 	s.retrier = control.Retrier{
-		Account: &s.account, Client: s.client, Types: &s.types, Notices: &s.notices, Activity: &s.activity,
-		Advisory: &s.kept.Advisory, Settings: &s.kept.Settings, Tx: &s.tx, Guard: &s.guard, Portals: &s.kept.Portals,
-		Control: &s.control, Dialect: s.kept.Dialect, Sequences: s.kept.Sequences, Rerun: s.rerun,
+		Control: &s.control, Client: s.client, Notices: &s.notices, Guard: &s.guard, Rerun: s.rerun,
 	}
 }
 

@@ -13,25 +13,20 @@ import (
 // in which a rollback or a retry deals with them. See control.Mark.
 var classifiedFields = map[string]string{
 	"is restored": `kept.Settings kept.Statements kept.Portals kept.Advisory kept.Notifications kept.Sequences
-		kept.Dialect
-		audit control tx.State tx.KV tx.Catalog tx.Modes tx.StartSettings tx.HasSavepoints tx.Statements tx.RanDDL
-		tx.ShowedTemporary tx.xid tx.recentXID tx.orderedXID tx.trackedXID tx.Changed tx.GuardsHistory tx.FirstDraw
-		tx.Slow tx.LockedRows tx.Deferred tx.DeferredChecks tx.LargeObjects
+		kept.Dialect audit control tx.State tx.KV tx.Catalog tx.Modes tx.Progress tx.StartSettings tx.HasSavepoints
+		tx.Deferred tx.LargeObjects tx.orderedXID tx.trackedXID
 		types.StatementTime types.TransactionTime types.ExpiryTime types.Random types.ZeroDates types.SettingsVersion
 		types.Location types.DateStyle types.DateOrder types.IntervalStyle types.ExtraFloatDigits types.ByteaEscape
 		types.ClientEncoding types.Version`,
 	"does not change": `server client request secret memory env guard utility copier host
-		tx.Cluster tx.Clock tx.DB tx.Logger tx.Manager tx.Peers tx.Request tx.Types tx.Notices tx.Activity tx.Advisory
-		tx.Settings tx.Scope tx.Dialect tx.Limits
+		tx.Cluster tx.Request tx.Types tx.Notices tx.Activity tx.Advisory tx.Settings tx.Scope tx.Dialect tx.Limits
 		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
-	"is a cache or a measurement": "observer activity account caches parameters views tx.snapshot",
-	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope
-		tx.Callers tx.routines tx.ChangingSchema tx.scanned tx.MultiStatement tx.MoreFollows
+	"is a cache or a measurement": "observer activity account caches parameters views",
+	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope tx.Nesting
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
-	"decides on retries and rollbacks": `retrier tx.Unreplayable tx.Irreversible tx.Retried
-		tx.Pipelined`,
+	"decides on retries and rollbacks":                            "retrier tx.Retries tx.Irreversible tx.Extent",
 	"is set in the same way by each attempt":                      "tx.NextModes",
-	"prevents a retry when it changes":                            "kept.States tx.atEnd tx.Continued tx.Unused",
+	"prevents a retry when it changes":                            "kept.States tx.atEnd",
 	"only names the temporary schema, which the catalog restores": "kept.Temporary",
 }
 

@@ -234,7 +234,8 @@ func (s *Server) Close() {
 }
 
 // Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles
-// that it is a member of. An expired password is removed from the result.
+// that it is a member of. An expired password is removed from the result. The error is a *pgerror.Error, such as 57P03
+// if the catalog is unavailable.
 func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error) {
 	err = s.read(ctx, catalog.Names{Database: catalog.DefaultDatabaseName}, func(x *catalog.Transaction) error {
 		if role, err = x.RoleNamed(ctx, name); role != nil {

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/host"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/routine"
@@ -18,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/parameter"
 	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/privilege"
+	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/throttle"
 	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/types"
@@ -145,6 +147,9 @@ func (s *Session) beginRequest(text string) context.Context {
 
 // endRequest ends the work that beginRequest began.
 func (s *Session) endRequest() {
+	if invariants.Enabled && s.Terminated() == nil { // A panic terminates the session, and may leave it in any state.
+		s.assertAtRest()
+	}
 	s.gate.ReleaseSlot()
 	s.gate.ReleaseTicket()
 	s.observer.RecordUnattributed()
@@ -204,4 +209,17 @@ func (s *Session) remainingTimeout() time.Duration {
 		return timeout
 	}
 	return max(timeout-time.Since(s.timeoutStart), time.Nanosecond)
+}
+
+// assertAtRest checks that a message has left no routine or schema change behind, and no borrowed rights.
+func (s *Session) assertAtRest() {
+	if s.tx.InRoutine() || s.tx.ChangingSchema || s.planner.Substitution != nil || s.kept.Scope.Extension != 0 {
+		invariants.Violated("a routine, a schema change or a script has outlasted its statement")
+	}
+	if !s.request.ForJob && s.kept.Scope.Authority != (scope.Authority{}) {
+		invariants.Violated("a statement has left the session with the authority %+v", s.kept.Scope.Authority)
+	}
+	if s.tx.State == transaction.Idle && s.tx.KV != nil {
+		invariants.Violated("an idle session has an open KV transaction")
+	}
 }

@@ -291,11 +291,18 @@ func UndefinedFunction(signature string) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }
 
-// IsLinkedTrigger reports whether f is a name for one of the trigger functions lo_manage and moddatetime.
-func (f *Function) IsLinkedTrigger() bool {
-	library := strings.TrimPrefix(f.Library, "$libdir/")
-	known := library == "lo" && f.Body == "lo_manage" || library == "moddatetime" && f.Body == library
-	return known && f.Language.IsLinked() && f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
+// LinkedTrigger returns the trigger function of an extension for which f is a name, if there is one.
+func (f *Function) LinkedTrigger() (_ types.TriggerFunction, ok bool) {
+	isTrigger := f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
+	if !isTrigger || !f.Language.IsLinked() {
+		return types.TriggerFunction{}, false
+	}
+	library := types.ExtensionNamed(strings.TrimPrefix(f.Library, "$libdir/"))
+	if library == nil {
+		return types.TriggerFunction{}, false
+	}
+	linked, ok := library.Triggers[f.Body]
+	return linked, ok
 }
 
 // BackslashEscapes reports whether a backslash is an escape in the ordinary strings of Body. Only the routine's own SET

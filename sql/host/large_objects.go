@@ -85,7 +85,7 @@ func (lo *LargeObjects) UnlinkLargeObject(ctx context.Context, oid types.OID) er
 	}
 	for i, open := range lo.Tx.LargeObjects {
 		if open.Object != nil && open.Object.ID == o.ID {
-			lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(i, transaction.OpenLargeObject{})
+			lo.Tx.LargeObjects.Set(i, transaction.OpenLargeObject{})
 		}
 	}
 	return lo.Tx.Catalog.DropLargeObject(ctx, o)
@@ -128,7 +128,7 @@ func (lo *LargeObjects) OpenLargeObject(ctx context.Context, oid types.OID, writ
 			"a transaction cannot have more than %d open large objects",
 			transaction.MaxOpenLargeObjects).WithHint("Close those that are no longer needed with lo_close.")
 	}
-	lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, transaction.OpenLargeObject{Object: o, View: view})
+	lo.Tx.LargeObjects.Set(descriptor, transaction.OpenLargeObject{Object: o, View: view})
 	return descriptor, nil
 }
 
@@ -136,7 +136,7 @@ func (lo *LargeObjects) OpenLargeObject(ctx context.Context, oid types.OID, writ
 func (lo *LargeObjects) CloseLargeObject(descriptor int) error {
 	_, err := lo.Tx.LargeObjects.Get(descriptor, false)
 	if err == nil {
-		lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, transaction.OpenLargeObject{})
+		lo.Tx.LargeObjects.Set(descriptor, transaction.OpenLargeObject{})
 	}
 	return err
 }
@@ -163,7 +163,7 @@ func (lo *LargeObjects) SeekLargeObject(ctx context.Context, descriptor int, off
 	if o.Position < 0 || o.Position > largeobject.MaxBytes {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid large object seek target: %d", o.Position)
 	}
-	lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, o)
+	lo.Tx.LargeObjects.Set(descriptor, o)
 	return o.Position, nil
 }
 
@@ -190,7 +190,7 @@ func (lo *LargeObjects) ReadLargeObject(ctx *types.Context, descriptor int, limi
 		return nil, err
 	}
 	o.Position += length
-	lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, o)
+	lo.Tx.LargeObjects.Set(descriptor, o)
 	return buffer, nil
 }
 
@@ -207,7 +207,7 @@ func (lo *LargeObjects) WriteLargeObject(ctx context.Context, descriptor int, da
 		return err
 	}
 	o.Position += int64(len(data))
-	lo.Tx.LargeObjects = lo.Tx.LargeObjects.With(descriptor, o)
+	lo.Tx.LargeObjects.Set(descriptor, o)
 	return nil
 }
 

@@ -67,7 +67,7 @@ func (h replicationConnection) ExportHistory(at hlc.Timestamp) (string, error) {
 
 func (h replicationConnection) ForgetExports() { h.OwnActivity.ForgetSnapshots() }
 
-func (h replicationConnection) ReadHistory(at hlc.Timestamp) { h.Tx.AsOf, h.Tx.ReadOnly = at, true }
+func (h replicationConnection) ReadHistory(at hlc.Timestamp) { h.Tx.ReadHistory(at) }
 
 func (h replicationConnection) SendRow(declarations string, row ...types.Datum) error {
 	names, columnTypes := feature.ParseDeclarations(declarations)

@@ -232,11 +232,8 @@ func (r *cachedRoutine) body(
 func (rn *Runner) compileBody(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
-	if f.IsLinkedTrigger() && f.Body == "moddatetime" {
-		return &compiledBody{routineBody: modificationStamper{rn}}, nil
-	}
-	if f.IsLinkedTrigger() {
-		return &compiledBody{routineBody: largeObjectManager{rn}}, nil
+	if linked, ok := f.LinkedTrigger(); ok {
+		return &compiledBody{routineBody: linkedTrigger{rn, linked}}, nil
 	}
 	if f.Language == catalog.LanguageSQL {
 		body, err := rn.compileSQL(ctx, f, call)

@@ -320,7 +320,7 @@ func (q *queryBody) Call(ctx context.Context, _ *plpgsql.Invocation) (types.Datu
 	return types.DNull, err
 }
 
-// CallEventTrigger calls the function of an event trigger.
+// CallEventTrigger calls the function of an event trigger. It returns the errors of the function.
 func (rn *Runner) CallEventTrigger(ctx context.Context, function catalog.ID, e *types.DDLEvent) error {
 	if rn.Request.ForJob && rn.Scope.Barred {
 		return nil // As in PostgreSQL, the server's own changes fire no event triggers.
@@ -342,7 +342,8 @@ func (rn *Runner) CallEventTrigger(ctx context.Context, function catalog.ID, e *
 	return err
 }
 
-// RunReferentialAction runs the action of a foreign key as a DELETE or UPDATE statement, to which rules apply.
+// RunReferentialAction runs the action of a foreign key as a DELETE or UPDATE statement, to which rules apply. It
+// returns the errors of that statement, and 54001 if actions are nested too deeply.
 func (rn *Runner) RunReferentialAction(ctx context.Context, a *exec.ReferentialAction) error {
 	schema, err := rn.Tx.Catalog.SchemaByID(ctx, a.Referencing.Schema)
 	if err != nil {
@@ -397,4 +398,20 @@ func (rn *Runner) RunReferentialAction(ctx context.Context, a *exec.ReferentialA
 	}
 	_, _, err = rn.Env.Collect(ctx, c.Plan, values)
 	return err
+}
+
+// linkedTrigger is the body of a trigger function that an extension implements.
+type linkedTrigger struct {
+	runner   *Runner
+	function types.TriggerFunction
+}
+
+// Call implements routineBody.
+func (t linkedTrigger) Call(ctx context.Context, in *plpgsql.Invocation) (types.Datum, error) {
+	if t.function.UsesTransaction {
+		if err := t.runner.UseTransaction(ctx); err != nil {
+			return types.DNull, err
+		}
+	}
+	return t.function.Call(t.runner.Types, in.Trigger)
 }

@@ -172,7 +172,8 @@ func (rn *Runner) describe(a plpgsql.Activity) { rn.Notices.SetFrame(rn.top().ac
 
 // UseTransaction must be called before a routine does anything that reads or changes the transaction. It suspends the
 // statements that wait for the routine, and sets the savepoints that exception blocks have put off. A routine that only
-// computes therefore costs neither a round trip nor a savepoint.
+// computes therefore costs neither a round trip nor a savepoint. It returns the errors of the suspended statements'
+// writes, and 53200 if there is no memory for a savepoint.
 func (rn *Runner) UseTransaction(ctx context.Context) error {
 	rn.Tx.Unused = false
 	if err := rn.Tx.Callers.Suspend(ctx); err != nil {

@@ -49,14 +49,9 @@ func (w catalogWriter) run(ctx context.Context, text string, statements ...parse
 	return err
 }
 
-// fieldIndex returns the position of a column in the rows of a trigger event, or -1.
-func fieldIndex(e *types.TriggerEvent, name string) int {
-	return slices.IndexFunc(e.RowType.Fields, func(f types.Field) bool { return f.Name == name })
-}
-
 // updateSetting is equivalent to SET. As in PostgreSQL, changes of the other columns have no effect.
 func (w catalogWriter) updateSetting(ctx context.Context, e *types.TriggerEvent) error {
-	name, value := e.Old.Tuple().Elems[fieldIndex(e, "name")], e.New.Tuple().Elems[fieldIndex(e, "setting")]
+	name, value := e.Old.Tuple().Elems[e.Column("name")], e.New.Tuple().Elems[e.Column("setting")]
 	literal := "NULL"
 	if !value.Null {
 		literal = functions.QuoteLiteral(value.S)
@@ -73,7 +68,7 @@ var databaseOptions = map[string]string{
 // updateDatabase is equivalent to ALTER DATABASE. It returns error 0A000 for a change of any other column.
 func (w catalogWriter) updateDatabase(ctx context.Context, e *types.TriggerEvent) error {
 	old, row := e.Old.Tuple().Elems, e.New.Tuple().Elems
-	statement := "ALTER DATABASE " + types.QuoteIdentifier(old[fieldIndex(e, "datname")].S)
+	statement := "ALTER DATABASE " + types.QuoteIdentifier(old[e.Column("datname")].S)
 	for i, f := range e.RowType.Fields {
 		option, writable := databaseOptions[f.Name]
 		switch {
@@ -113,7 +108,7 @@ func (w catalogWriter) updateClass(ctx context.Context, e *types.TriggerEvent) e
 		changed = true
 	}
 	x := w.runner.Tx.Catalog
-	relation, err := x.RelationByID(ctx, catalog.ID(row[fieldIndex(e, "oid")].I))
+	relation, err := x.RelationByID(ctx, catalog.ID(row[e.Column("oid")].I))
 	if err != nil || !changed {
 		return err
 	}
@@ -121,7 +116,7 @@ func (w catalogWriter) updateClass(ctx context.Context, e *types.TriggerEvent) e
 	if !ok || t.IsVirtual() {
 		return pgerror.Unsupported("UPDATE of pg_class for anything but a table")
 	}
-	rows, pages := row[fieldIndex(e, "reltuples")].Float(), row[fieldIndex(e, "relpages")].I
+	rows, pages := row[e.Column("reltuples")].Float(), row[e.Column("relpages")].I
 	if rows < 0 || pages < 0 {
 		return pgerror.Unsupported("an unknown size in pg_class")
 	}

@@ -291,15 +291,11 @@ func (rn *Runner) checkNestedWrites(ctx context.Context, n parser.Node, c *plann
 	if p.ReadOnly {
 		return nil
 	}
-	err := rn.checkVolatile(planning.WritingName(n, p))
-	if err == nil {
-		err = rn.Tx.CheckNotScanned(c.Uses)
-	}
-	rn.Tx.LockedRows = rn.Tx.LockedRows || len(p.Locked) > 0
-	if err != nil || !rn.Tx.ReadOnly {
+	name := planning.WritingName(n, p)
+	if err := rn.checkVolatile(name); err != nil {
 		return err
 	}
-	return rn.Tx.CheckPlanWritable(ctx, p, planning.WritingName(n, p))
+	return rn.Tx.UsePlan(ctx, p, c.Uses, name)
 }
 
 // runPlanned runs a query or a DML statement.

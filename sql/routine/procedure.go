@@ -35,7 +35,8 @@ func (rn *Runner) beginRoutineStatement(ctx context.Context) (mayCommit bool, _ 
 	return rn.Tx.State == transaction.Implicit && !rn.Tx.MultiStatement, nil
 }
 
-// RunDo runs DO.
+// RunDo runs DO. It returns error 42501 without the privilege to use the language, 0A000 for any language but PL/pgSQL,
+// and the errors of the block.
 func (rn *Runner) RunDo(ctx context.Context, n *parser.Do, p *statement.Prepared) error {
 	rights, err := rn.Guard.Rights(ctx)
 	if err != nil {
@@ -67,7 +68,8 @@ func (rn *Runner) RunDo(ctx context.Context, n *parser.Do, p *statement.Prepared
 	return err
 }
 
-// RunCall runs a client's CALL. It returns the procedure's output parameters as one row.
+// RunCall runs a client's CALL. It returns the procedure's output parameters as one row. It returns error 42P02 for a
+// parameter without a value, and the errors of planning and of the procedure.
 func (rn *Runner) RunCall(
 	ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output,
 ) error {

@@ -320,7 +320,7 @@ func incompatibleChange(old, f *catalog.Function) *pgerror.Error {
 // checkBody validates the body of a routine that has been stored, unless check_function_bodies is off. Dumps turn it
 // off because they create functions before the tables that those read.
 func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
-	if f.IsLinkedTrigger() {
+	if _, ok := f.LinkedTrigger(); ok {
 		return nil
 	}
 	lacksLibrary := f.Library != "" && types.ExtensionNamed(strings.TrimPrefix(f.Library, "$libdir/")) == nil

@@ -34,6 +34,8 @@ type Extension struct {
 	OIDs []OIDRange
 	// Types are results of NewBaseType.
 	Types []*T
+	// Triggers are the trigger functions that Script declares in the language C, by their symbols.
+	Triggers map[string]TriggerFunction
 	// Declarations says what the optimizer may assume about the extension's functions.
 	Declarations []Declaration
 	// Costs is like functionCosts, for the functions whose cost differs from that of the types of their arguments.
@@ -59,6 +61,14 @@ var PLpgSQL = &Extension{
 }
 
 var extensions = []*Extension{PLpgSQL}
+
+// TriggerFunction is a built-in trigger function of an extension.
+type TriggerFunction struct {
+	// Call returns the row with which the statement goes on.
+	Call func(*Context, *TriggerEvent) (Datum, error)
+	// UsesTransaction must be set if Call reads or changes the database.
+	UsesTransaction bool
+}
 
 // Extensions returns the available extensions. The caller must not modify the slice.
 func Extensions() []*Extension { return extensions }

@@ -2,6 +2,7 @@ package types
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -73,6 +74,11 @@ type TriggerEvent struct {
 	// TransitionTables are the relations of the trigger's REFERENCING clause. They are visible to the statements of the
 	// trigger function itself, but not to those of the routines that it calls.
 	TransitionTables []TransitionTable
+}
+
+// Column returns the position of a column in the rows of the event, or -1.
+func (e *TriggerEvent) Column(name string) int {
+	return slices.IndexFunc(e.RowType.Fields, func(f Field) bool { return f.Name == name })
 }
 
 // TriggerRows supplies the system columns of the rows of a TriggerEvent.

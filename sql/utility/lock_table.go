@@ -13,7 +13,8 @@ import (
 	"github.com/cairndb/cairn/sql/session/control"
 )
 
-// RunLock runs LOCK TABLE.
+// RunLock runs LOCK TABLE. It returns error 25P01 outside a block, 42501 without the privilege, 42809 for a relation
+// that cannot be locked, and 55P03 with NOWAIT.
 func (u *Runner) RunLock(ctx context.Context, n *parser.LockTable) error {
 	if err := u.Tx.RequireBlock("LOCK TABLE"); err != nil {
 		return err

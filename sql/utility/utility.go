@@ -221,7 +221,8 @@ func isRetrySafe(n parser.Node) bool {
 	return false
 }
 
-// Describe determines a statement's parameter types and result columns.
+// Describe determines a statement's parameter types and result columns. It returns the errors of binding, and 42704 for
+// SHOW of an unknown parameter.
 func (u *Runner) Describe(ctx context.Context, p *statement.Prepared) (err error) {
 	switch {
 	case p.Statement.AST == nil:

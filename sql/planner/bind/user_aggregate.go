@@ -44,7 +44,7 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role, chooser s
 // linkInternal makes a call of a function in the language "internal" or "c" run the built-in function that it stands
 // for.
 func linkInternal(f *catalog.Function, bound *types.Bound) error {
-	if !f.Language.IsLinked() || f.IsLinkedTrigger() {
+	if _, isTrigger := f.LinkedTrigger(); isTrigger || !f.Language.IsLinked() {
 		return nil
 	}
 	builtIn, err := types.InternalFunction(f.Library, f.Body, bound.Args, bound.Return, f.ReturnsSet)

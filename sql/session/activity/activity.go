@@ -238,6 +238,7 @@ func (a *Activity) Terminate(reason *pgerror.Error) {
 	}
 }
 
+// Close releases the context of a session that has ended.
 func (a *Activity) Close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -264,6 +265,7 @@ func (a *Activity) BeginProgress(initial catalog.Progress) (_ *catalog.ProgressM
 	return meter, func() { a.progress.Store(outer) }
 }
 
+// SetApplicationName sets the value of application_name that other sessions see.
 func (a *Activity) SetApplicationName(name string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -361,12 +363,14 @@ func shownText(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:MaxShownQuery], ""))
 }
 
+// AddStatement adds a statement to those of the open transaction.
 func (a *Activity) AddStatement(k querystats.Key) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.statements.Add(k)
 }
 
+// ForgetStatements empties the list of the transaction's statements.
 func (a *Activity) ForgetStatements() {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -71,7 +71,8 @@ func (a *Auditor) record(kind audit.Kind, attributes ...any) error {
 	return err
 }
 
-// RecordAction records an action and takes it. Its description must hold no secrets.
+// RecordAction records an action and takes it. Its description must hold no secrets. It returns the error of the
+// action, or 58030 if the record cannot be written.
 func (a *Auditor) RecordAction(kind audit.Kind, describe func() string, action func() error) error {
 	if !a.Log.Wants(kind) {
 		return action()
@@ -107,6 +108,7 @@ func (a *Auditor) RecordDenial(e *pgerror.Error) {
 	}
 }
 
+// AuditedMembers returns the partitions and children of a table whose accesses of a kind are recorded.
 func (a *Auditor) AuditedMembers(t *catalog.Table, kind catalog.Access) []*catalog.Table {
 	if a.Tx.Catalog == nil {
 		return a.Manager.AuditedMembers(t, kind)
@@ -136,7 +138,8 @@ func (a *Auditor) auditsHistory(t *catalog.Table, kind catalog.Access) bool {
 	return a.Manager.Table(t.ID) == nil || (x != nil && x.AuditedAncestors(t, kind) != nil)
 }
 
-// RecordAccess records an access if the table is audited in the given version or in its newest one.
+// RecordAccess records an access if the table is audited in the given version or in its newest one. It returns error
+// 58030 if the record cannot be written.
 func (a *Auditor) RecordAccess(t *catalog.Table, kind catalog.Access, historical bool) error {
 	schema := a.Manager
 	if !schema.Audits(t, kind) && !(historical && a.auditsHistory(t, kind)) {
@@ -178,7 +181,8 @@ func (a *Auditor) conclude(outcome string, kept int, attributes ...any) {
 }
 
 // RecordDecision calls finish, which commits or rolls back a prepared transaction, and records that if the transaction
-// has recorded changes. The records name it by its ID, because its name is a constant.
+// has recorded changes. The records name it by its ID, because its name is a constant. It returns the error of finish,
+// or 58030 if the first record cannot be written.
 func (a *Auditor) RecordDecision(
 	e *transaction.PreparedEntry, command string, commit bool, finish func() (bool, error),
 ) (finished bool, err error) {

@@ -93,6 +93,7 @@ type Rows struct {
 // Format returns the format of column i: 0 for text or 1 for binary.
 func (r *Rows) Format(i int) int16 { return FormatOf(r.Formats, i) }
 
+// FormatOf returns the format of value i, given a list of formats as in Bind.
 func FormatOf(formats []int16, i int) int16 {
 	switch len(formats) {
 	case 0:

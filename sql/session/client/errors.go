@@ -79,6 +79,7 @@ var (
 		"terminating connection due to idle-in-transaction timeout")
 )
 
+// RetryHint is the hint of the errors after which a client should retry its transaction.
 const RetryHint = "The transaction might succeed if retried."
 
 // ReadCommittedHint follows RetryHint at SERIALIZABLE, which is Cairn's default level but not PostgreSQL's.

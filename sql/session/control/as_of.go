@@ -26,12 +26,14 @@ func (ctl *Control) setAsOf(ctx context.Context, e parser.Expression) error {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "AS OF SYSTEM TIME must be set before any query").
 			WithHint("Begin the transaction with BEGIN AS OF SYSTEM TIME …")
 	}
-	ctl.Tx.AsOf, ctl.Tx.AsOfOperand, ctl.Tx.ReadOnly = at, e, true
+	ctl.Tx.ReadHistory(at)
+	ctl.Tx.AsOfOperand = e
 	return nil
 }
 
 // StatementAsOf applies the AS OF SYSTEM TIME clause of a query, if it has one. A query that is a transaction of
-// its own makes that historical. In any other, the binder applies the time to the query's tables.
+// its own makes that historical. In any other, the binder applies the time to the query's tables. It returns error
+// 25001 if the time differs from that of the transaction, and the errors of the operand.
 func (ctl *Control) StatementAsOf(ctx context.Context, p *statement.Prepared) error {
 	e := p.Statement.AsOf
 	if e == nil {

@@ -27,7 +27,7 @@ func (ctl *Control) Commit(ctx context.Context) error {
 	return ctl.CommitBy(ctx, ctl.Notifications.Commit)
 }
 
-// CommitBy is commit with a function that ends the KV transaction, which either commits or prepares it.
+// CommitBy is Commit with a function that ends the KV transaction, which either commits or prepares it.
 func (ctl *Control) CommitBy(ctx context.Context, end func(context.Context) error) error {
 	if err := ctl.Portals.MaterializeHoldable(ctx, ctl.Gate.TakeTicket); err != nil {
 		return err
@@ -178,7 +178,7 @@ func (ctl *Control) announceCommit(ctx context.Context) error {
 }
 
 // CheckDeferred runs the pending checks of the constraints that are now immediate, or of all constraints if atEnd is
-// set.
+// set. It returns the errors of the constraints and their triggers.
 func (ctl *Control) CheckDeferred(ctx context.Context, atEnd bool) error {
 	if ctl.Tx.Deferred.IsEmpty() {
 		return nil

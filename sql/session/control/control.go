@@ -104,7 +104,8 @@ func (ctl *Control) Close() {
 	ctl.States.Close()
 }
 
-// BeginClientStatement prepares the session for a statement of the client, in either protocol.
+// BeginClientStatement prepares the session for a statement of the client, in either protocol. It returns the errors of
+// StatementAsOf.
 func (ctl *Control) BeginClientStatement(ctx context.Context, p *statement.Prepared) error {
 	if err := ctl.StatementAsOf(ctx, p); err != nil {
 		return err

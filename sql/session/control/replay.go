@@ -113,8 +113,9 @@ func copyInto[T any](storage *[]T, values []T) []T {
 
 // Record logs a statement that has just completed, and whose output begins at step.begin.
 func (rt *Retrier) Record(step Step) {
-	log := &rt.Control.replay
-	if rt.Tx.Unreplayable || rt.Tx.State == transaction.Idle {
+	ctl := rt.Control
+	log := &ctl.replay
+	if ctl.Tx.Unreplayable || ctl.Tx.State == transaction.Idle {
 		return
 	}
 	replayable := step.Prepared.Statement.AsOf == nil
@@ -135,9 +136,9 @@ func (rt *Retrier) Record(step Step) {
 	step.end = rt.Client.Mark()
 	output, buffered := rt.Client.Output(step.Begin, step.end)
 	step.output = output
-	isVerifiable := rt.Tx.State != transaction.InBlock || rt.mayVerifyResults()
-	if !replayable || !buffered || !isVerifiable || !log.add(step, rt.Account) {
-		rt.Tx.PreventReplay()
+	isVerifiable := ctl.Tx.State != transaction.InBlock || rt.mayVerifyResults()
+	if !replayable || !buffered || !isVerifiable || !log.add(step, ctl.Account) {
+		ctl.Tx.PreventReplay()
 	}
 }
 
@@ -145,8 +146,9 @@ func (rt *Retrier) Record(step Step) {
 // names its level expects PostgreSQL's serialization failures, and one at READ COMMITTED retries single statements
 // instead. In the MySQL dialect, a restart does not undo assignments to variables.
 func (rt *Retrier) mayVerifyResults() bool {
-	return !rt.Tx.NamedLevel && transaction.IsolationLevel(rt.Tx.Isolation) != kvpb.ReadCommitted &&
-		!rt.Dialect.Rules().StatementHooks
+	ctl := rt.Control
+	return !ctl.Tx.NamedLevel && transaction.IsolationLevel(ctl.Tx.Isolation) != kvpb.ReadCommitted &&
+		!ctl.Dialect.Rules().StatementHooks
 }
 
 // replayState describes the replays of a transaction for one statement or commit that has failed.
@@ -166,15 +168,16 @@ type replayState struct {
 // planReplay prepares the replays for work that has failed, and whose output begins at the position end. It returns nil
 // if there is nothing to replay, or if some of that output has been sent.
 func (rt *Retrier) planReplay(end int64) *replayState {
-	log := &rt.Control.replay
-	isOpen := rt.Tx.State == transaction.Implicit || rt.Tx.State == transaction.InBlock
+	ctl := rt.Control
+	log := &ctl.replay
+	isOpen := ctl.Tx.State == transaction.Implicit || ctl.Tx.State == transaction.InBlock
 	if len(log.steps) == 0 || !isOpen {
 		return nil
 	}
 	if _, buffered := rt.Client.Output(end, end); !buffered {
 		return nil
 	}
-	r := &replayState{first: end, savepoints: slices.Clone(rt.Control.savepoints)}
+	r := &replayState{first: end, savepoints: slices.Clone(ctl.savepoints)}
 	for r.delivered = len(log.steps); r.delivered > log.delivered; r.delivered-- {
 		step := &log.steps[r.delivered-1]
 		output, buffered := rt.Client.Output(step.Begin, r.first)
@@ -221,15 +224,16 @@ func (rt *Retrier) replayTransaction(
 // is the conflict which led to it. The transaction is then no longer in a state that the client knows, so ROLLBACK TO
 // any of its savepoints reports the conflict again.
 func (rt *Retrier) endReplay(ctx context.Context, w *work, err error) error {
+	ctl := rt.Control
 	if w.replay == nil || w.replay.unfinished == nil {
 		return err
 	}
 	conflict := w.replay.unfinished
-	rt.Control.truncateSavepoints(0)
+	ctl.truncateSavepoints(0)
 	for _, p := range w.replay.savepoints {
-		rt.Control.pushSavepoint(Savepoint{name: p.name})
+		ctl.pushSavepoint(Savepoint{name: p.name})
 	}
-	rt.Control.undoErr = conflict
+	ctl.undoErr = conflict
 	if context.Cause(ctx) == client.ErrStatementTimeout {
 		return client.Error(conflict) // The time has gone into the replay, so the client should retry by itself.
 	}
@@ -260,7 +264,8 @@ func (rt *Retrier) verifySteps(ctx context.Context, steps []Step) error {
 
 // replaceSteps runs undelivered steps again, and puts the output in between after each one.
 func (rt *Retrier) replaceSteps(ctx context.Context, steps []Step, between [][]byte) error {
-	log := &rt.Control.replay
+	ctl := rt.Control
+	log := &ctl.replay
 	for i := range steps {
 		step := &steps[i]
 		step.Begin = rt.Client.Mark()
@@ -270,10 +275,10 @@ func (rt *Retrier) replaceSteps(ctx context.Context, steps []Step, between [][]b
 		step.end = rt.Client.Mark()
 		output, buffered := rt.Client.Output(step.Begin, step.end)
 		growth := max(int64(len(output)-len(step.output)), 0)
-		if buffered && rt.Account.Resize(&log.bytes, log.bytes+growth) == nil {
+		if buffered && ctl.Account.Resize(&log.bytes, log.bytes+growth) == nil {
 			step.output = bytes.Clone(output)
 		} else {
-			rt.Tx.PreventReplay()
+			ctl.Tx.PreventReplay()
 		}
 		rt.Client.Put(between[i])
 	}

@@ -37,8 +37,9 @@ const timeToCommit = time.Second
 
 // limitReservations makes the reservations end soon if the transaction continues as a block.
 func (rt *Retrier) limitReservations(r *reservation) {
-	if !r.lapse.IsZero() && rt.Tx.State == transaction.InBlock && rt.Tx.Catalog != nil {
-		rt.Tx.Catalog.Locker().EndReservations(timeToCommit)
+	ctl := rt.Control
+	if !r.lapse.IsZero() && ctl.Tx.State == transaction.InBlock && ctl.Tx.Catalog != nil {
+		ctl.Tx.Catalog.Locker().EndReservations(timeToCommit)
 	}
 }
 
@@ -46,25 +47,26 @@ func (rt *Retrier) limitReservations(r *reservation) {
 // does not succeed within the time limit, it returns false and leaves an ordinary transaction. With keepsLocks it
 // uses the restarted transaction instead, which must be rolled back after a failure.
 func (rt *Retrier) reserveTables(ctx context.Context, r *reservation, limit time.Duration, keepsLocks bool) bool {
+	ctl := rt.Control
 	tables := r.tables
 	if r.lapse.IsZero() {
-		r.lapse = time.Now().Add(rt.Settings.Current.MaxReservationTime)
+		r.lapse = time.Now().Add(ctl.Settings.Current.MaxReservationTime)
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
 		if !keepsLocks {
-			rt.Tx.DiscardKV()
-			rt.Tx.Open()
+			ctl.Tx.DiscardKV()
+			ctl.Tx.Open()
 		}
-		rt.Tx.KV.MakeExpendable()
+		ctl.Tx.KV.MakeExpendable()
 		locked, err := rt.reserveInOrder(ctx, tables, r.lapse)
 		if err == nil || keepsLocks {
 			return err == nil
 		}
 		if !txn.IsDeadlock(err) || ctx.Err() != nil {
-			rt.Tx.DiscardKV()
-			rt.Tx.Open()
+			ctl.Tx.DiscardKV()
+			ctl.Tx.Open()
 			return false
 		}
 		// A writer of this table may need one of the earlier ones, so follow its order.
@@ -75,7 +77,8 @@ func (rt *Retrier) reserveTables(ctx context.Context, r *reservation, limit time
 
 // reserveInOrder returns the number of tables that it has dealt with.
 func (rt *Retrier) reserveInOrder(ctx context.Context, tables []lock.Request, lapse time.Time) (int, error) {
-	if err := rt.Tx.OpenSchema(ctx); err != nil {
+	ctl := rt.Control
+	if err := ctl.Tx.OpenSchema(ctx); err != nil {
 		return 0, err
 	}
 	for i, u := range tables {
@@ -83,9 +86,9 @@ func (rt *Retrier) reserveInOrder(ctx context.Context, tables []lock.Request, la
 		switch {
 		case err != nil:
 		case privileged:
-			err = rt.Tx.Catalog.Locker().Reserve(ctx, u)
+			err = ctl.Tx.Catalog.Locker().Reserve(ctx, u)
 		case time.Now().Before(lapse):
-			err = rt.Tx.Catalog.Locker().ReserveUntil(ctx, u, lapse)
+			err = ctl.Tx.Catalog.Locker().ReserveUntil(ctx, u, lapse)
 		}
 		if err != nil {
 			return i, err
@@ -100,11 +103,11 @@ func (rt *Retrier) mayBlockWriters(ctx context.Context, id catalog.ID) (bool, er
 	if err != nil {
 		return false, err
 	}
-	t, err := rt.Tx.Catalog.Unlocked().TableByID(ctx, id)
+	t, err := rt.Control.Tx.Catalog.Unlocked().TableByID(ctx, id)
 	if err != nil {
 		return false, err
 	}
-	ancestors, err := catalog.Ancestors(ctx, rt.Tx.Catalog.Unlocked(), t)
+	ancestors, err := catalog.Ancestors(ctx, rt.Control.Tx.Catalog.Unlocked(), t)
 	mayLock := func(t *catalog.Table) bool { return rights.May(t, StrongLockPrivileges) }
 	return mayLock(t) || slices.ContainsFunc(ancestors, mayLock), err
 }

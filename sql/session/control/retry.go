@@ -7,43 +7,27 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/activity"
-	"github.com/cairndb/cairn/sql/session/advisory"
 	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/client"
-	"github.com/cairndb/cairn/sql/session/dialect"
-	"github.com/cairndb/cairn/sql/session/portal"
 	"github.com/cairndb/cairn/sql/session/privilege"
-	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/transaction"
-	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
 // Retrier runs the work of a session again after a failure. It gathers the facts, lets an attempt.Decider choose what
 // to do, and does that.
 type Retrier struct {
-	Account   *limit.Account
-	Client    client.Connection
-	Types     *types.Context
-	Notices   *client.Notices
-	Activity  *activity.Activity
-	Advisory  *advisory.Locks
-	Settings  *scope.Settings
-	Tx        *transaction.Transaction
-	Guard     *privilege.Guard
-	Portals   *portal.Set
-	Control   *Control
-	Dialect   dialect.Hooks
-	Sequences *catalog.SequenceState
-
+	Control *Control
+	Client  client.Connection
+	Notices *client.Notices
+	Guard   *privilege.Guard
 	// Rerun runs a logged statement in the middle of the statement that has failed.
 	Rerun func(context.Context, *Step) error
 
@@ -69,23 +53,24 @@ type work struct {
 // Run calls fn, which runs statements of the client. After a conflict it restarts the transaction, replays the logged
 // statements if there are any, and calls fn again. It returns the error of the last attempt, or that of ctx.
 func (rt *Retrier) Run(ctx context.Context, fn func() error) error {
-	if !rt.Tx.HasWorked() {
+	if !rt.Control.Tx.HasWorked() {
 		return rt.RunUnlogged(ctx, fn)
 	}
-	defer rt.Sequences.ReturnSpare(ctx)
+	defer rt.Control.Sequences.ReturnSpare(ctx)
 	return rt.repeat(ctx, attempt.LaterWork, &rt.start, fn)
 }
 
-// RunUnlogged is like run for work that cannot follow a replay. It calls fn only once if the transaction has done work
+// RunUnlogged is like Run for work that cannot follow a replay. It calls fn only once if the transaction has done work
 // before it.
 func (rt *Retrier) RunUnlogged(ctx context.Context, fn func() error) error {
-	rt.Tx.BeginImplicit()
-	defer rt.Sequences.ReturnSpare(ctx)
-	if rt.Tx.HasWorked() {
+	ctl := rt.Control
+	ctl.Tx.BeginImplicit()
+	defer ctl.Sequences.ReturnSpare(ctx)
+	if ctl.Tx.HasWorked() {
 		return fn()
 	}
-	rt.Control.mark(&rt.start, wholeTransaction|forRetry)
-	rt.Control.replay.forget(rt.Account) // The mark includes the effects of the logged statements.
+	ctl.mark(&rt.start, wholeTransaction|forRetry)
+	ctl.replay.forget(ctl.Account) // The mark includes the effects of the logged statements.
 	return rt.repeat(ctx, attempt.FirstWork, &rt.start, fn)
 }
 
@@ -95,7 +80,7 @@ func (rt *Retrier) CommitOrReplay(ctx context.Context) error {
 }
 
 // RunStatement calls fn, which is a statement of the given kind that can be undone and repeated by itself. The errors
-// are as for run.
+// are as for Run.
 func (rt *Retrier) RunStatement(ctx context.Context, kind attempt.Work, fn func() error) error {
 	var before Mark
 	rt.Control.mark(&before, forRetry)
@@ -138,9 +123,10 @@ func (rt *Retrier) repeat(ctx context.Context, kind attempt.Work, from *Mark, fn
 }
 
 func (rt *Retrier) noteFirstFailure(w *work) {
-	w.began, w.firstFailure = rt.Types.TransactionTime, time.Now()
-	if rt.Tx.State == transaction.InBlock {
-		w.began = rt.Types.StatementTime
+	ctl := rt.Control
+	w.began, w.firstFailure = ctl.Types.TransactionTime, time.Now()
+	if ctl.Tx.State == transaction.InBlock {
+		w.began = ctl.Types.StatementTime
 	}
 	if w.decider.Work == attempt.LaterWork {
 		w.replay = rt.planReplay(w.output)
@@ -149,34 +135,35 @@ func (rt *Retrier) noteFirstFailure(w *work) {
 
 // situation gathers the facts about an attempt that has failed with err.
 func (rt *Retrier) situation(ctx context.Context, w *work, err error) attempt.Situation {
+	ctl := rt.Control
 	failure := failureOf(err)
 	if failure == attempt.Permanent {
 		return attempt.Situation{Failure: failure}
 	}
 	restarts := w.from.isWhole()
-	if restarts && rt.Tx.Catalog != nil {
-		w.reservation.tables = rt.Tx.Catalog.AddReservations(w.reservation.tables)
+	if restarts && ctl.Tx.Catalog != nil {
+		w.reservation.tables = ctl.Tx.Catalog.AddReservations(w.reservation.tables)
 	}
 	facts := attempt.Situation{
 		Failure: failure, Canceled: ctx.Err() != nil,
-		Irreversible:      rt.Tx.State == transaction.Idle || !rt.Control.canRetryFrom(w.from),
-		Spent:             time.Duration(rt.Activity.Now()-w.began) * time.Microsecond,
+		Irreversible:      ctl.Tx.State == transaction.Idle || !ctl.canRetryFrom(w.from),
+		Spent:             time.Duration(datetime.TimestampOf(ctl.Types.Clock.TimeOfDay())-w.began) * time.Microsecond,
 		SinceFirstFailure: time.Since(w.firstFailure),
 		Transaction: attempt.Transaction{
-			InBlock: rt.Tx.State == transaction.InBlock, Alone: rt.Tx.AutoCommits(), Slow: rt.Tx.Slow,
-			StableSnapshot: rt.Tx.HasStableSnapshot(),
-			ChangedModes:   rt.Tx.Modes != w.from.transaction.modes,
-			ChangedSchema:  rt.Tx.RanDDL, Migration: rt.Tx.IsMigration(),
+			InBlock: ctl.Tx.State == transaction.InBlock, Alone: ctl.Tx.AutoCommits(), Slow: ctl.Tx.Slow,
+			StableSnapshot: ctl.Tx.HasStableSnapshot(),
+			ChangedModes:   ctl.Tx.Modes != w.from.transaction.modes,
+			ChangedSchema:  ctl.Tx.RanDDL, Migration: ctl.Tx.IsMigration(),
 		},
 		Locks: attempt.Locks{
-			LockedRows: rt.Tx.LockedRows, Reservable: len(w.reservation.tables) > 0, Youngest: isYoungest(err),
-			HoldsAdvisoryLock: rt.Advisory.HoldsAny(), TookAdvisoryLock: rt.Advisory.Latest() != w.from.advisory,
+			LockedRows: ctl.Tx.LockedRows, Reservable: len(w.reservation.tables) > 0, Youngest: isYoungest(err),
+			HoldsAdvisoryLock: ctl.Advisory.HoldsAny(), TookAdvisoryLock: ctl.Advisory.Latest() != w.from.advisory,
 		},
 	}
 	if w.replay != nil {
 		_, buffered := rt.Client.Output(w.replay.first, w.replay.first)
-		facts.Logged, facts.Delivered = buffered && !rt.Tx.Unreplayable, w.replay.delivered > 0
-		facts.Verifiable = rt.mayVerifyResults() && !rt.Portals.AnyCursor() // A function may have moved the cursor.
+		facts.Logged, facts.Delivered = buffered && !ctl.Tx.Unreplayable, w.replay.delivered > 0
+		facts.Verifiable = rt.mayVerifyResults() && !ctl.Portals.AnyCursor() // A function may have moved the cursor.
 	}
 	return facts
 }
@@ -218,12 +205,13 @@ func isYoungest(err error) bool {
 func (rt *Retrier) undoStatement(
 	ctx context.Context, w *work, next attempt.Decision, cause error,
 ) (again bool, _ error) {
-	if rt.Control.rewind(ctx, w.from, retried) != nil {
+	ctl := rt.Control
+	if ctl.rewind(ctx, w.from, retried) != nil {
 		return false, cause
 	}
 	if deadlock, ok := errors.AsType[*kvpb.TransactionAbortedError](cause); ok && next.UnlessHeld {
 		table, _, _, _ := keys.DecodeIndex(deadlock.Cycle[0].Wait.Key)
-		if rt.Tx.Catalog.Locker().HasAny(lock.ID(table)) {
+		if ctl.Tx.Catalog.Locker().HasAny(lock.ID(table)) {
 			return false, cause
 		}
 	}
@@ -232,10 +220,10 @@ func (rt *Retrier) undoStatement(
 		return false, err
 	}
 	if next.NewSnapshot {
-		if err := rt.Tx.BeginStatement(ctx); err != nil {
+		if err := ctl.Tx.BeginStatement(ctx); err != nil {
 			return false, err
 		}
-		rt.Control.mark(w.from, forRetry)
+		ctl.mark(w.from, forRetry)
 	}
 	return true, nil
 }
@@ -254,24 +242,25 @@ func (rt *Retrier) undoTransaction(
 // restart returns the session to the start of the transaction. It fails if ctx ends. It fails with cause if the
 // decision was to keep the locks and reserve the tables, and that is not possible.
 func (rt *Retrier) restart(ctx context.Context, w *work, next attempt.Decision, cause error) error {
+	ctl := rt.Control
 	if txn.IsDeadlock(cause) {
-		rt.Control.Counters.Deadlocks.Add(1)
+		ctl.Counters.Deadlocks.Add(1)
 	}
 	if w.decider.Reserved {
-		rt.Control.RollbackKV() // A restart would keep the reservations.
+		ctl.RollbackKV() // A restart would keep the reservations.
 	}
 	if err := backOff(ctx, next.MaxDelay); err != nil {
 		return err
 	}
-	_ = rt.Control.rewind(ctx, w.from, retried) // Only a return to a savepoint can fail.
+	_ = ctl.rewind(ctx, w.from, retried) // Only a return to a savepoint can fail.
 	w.decider.Reserved = false
 	if next.ReserveWithin > 0 {
-		rt.Tx.Open()
+		ctl.Tx.Open()
 		w.decider.Reserved = rt.reserveTables(ctx, &w.reservation, next.ReserveWithin, next.KeepsLocks)
 		if next.KeepsLocks && !w.decider.Reserved {
 			return cause
 		}
-		rt.Tx.RenewTimes()
+		ctl.Tx.RenewTimes()
 	}
 	return ctx.Err()
 }
@@ -281,65 +270,61 @@ func backOff(ctx context.Context, limit time.Duration) error {
 	if limit == 0 {
 		return nil
 	}
-	timer := time.NewTimer(rand.N(limit))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return hlc.Sleep(ctx, rand.N(limit))
 }
 
-// RunEnd runs COMMIT and ROLLBACK.
+// RunEnd runs COMMIT and ROLLBACK. It returns error 25P01 for AND CHAIN outside a block, and the errors of
+// Control.Commit.
 func (rt *Retrier) RunEnd(ctx context.Context, t *parser.Transaction) (string, error) {
+	ctl := rt.Control
 	tag := "COMMIT"
 	if t.Kind == parser.Rollback {
 		tag = "ROLLBACK"
 	}
-	state := rt.Tx.State
+	state := ctl.Tx.State
 	if state == transaction.Idle || state == transaction.Implicit {
 		if t.Chain {
 			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction,
 				"%s AND CHAIN can only be used in transaction blocks", tag)
 		}
-		if !rt.Dialect.Rules().QuietEnd {
+		if !ctl.Dialect.Rules().QuietEnd {
 			rt.Notices.Send("WARNING",
 				pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
 		}
 	}
-	modes := rt.Tx.Modes
+	modes := ctl.Tx.Modes
 	switch {
 	case tag == "ROLLBACK":
-		rt.Control.Rollback()
+		ctl.Rollback()
 	case state == transaction.FailedBlock:
 		tag = "ROLLBACK"
-		rt.Control.Rollback()
+		ctl.Rollback()
 	default:
 		if err := rt.runCommit(ctx); err != nil {
 			return "", err
 		}
 	}
 	if t.Chain {
-		rt.Types.TransactionTime = rt.Types.StatementTime
-		rt.Tx.Init()
-		rt.Tx.Isolation, rt.Tx.NamedLevel = modes.Isolation, modes.NamedLevel
-		rt.Tx.ReadOnly, rt.Tx.Deferrable = modes.ReadOnly, modes.Deferrable
-		rt.Tx.State = transaction.InBlock
+		ctl.Types.TransactionTime = ctl.Types.StatementTime
+		ctl.Tx.Init()
+		ctl.Tx.Isolation, ctl.Tx.NamedLevel = modes.Isolation, modes.NamedLevel
+		ctl.Tx.ReadOnly, ctl.Tx.Deferrable = modes.ReadOnly, modes.Deferrable
+		ctl.Tx.State = transaction.InBlock
 	}
 	return tag, nil
 }
 
 // runCommit commits the transaction for a COMMIT statement. If that fails, it ends a transaction block.
 func (rt *Retrier) runCommit(ctx context.Context) error {
-	if rt.Tx.State != transaction.InBlock {
-		return rt.Control.Commit(ctx)
+	ctl := rt.Control
+	if ctl.Tx.State != transaction.InBlock {
+		return ctl.Commit(ctx)
 	}
 	err := rt.CommitOrReplay(ctx)
 	if err == nil {
 		return nil
 	}
-	e := rt.Control.Explain(ctx, err)
-	rt.Control.Rollback()
+	e := ctl.Explain(ctx, err)
+	ctl.Rollback()
 	return e
 }

@@ -16,6 +16,7 @@ type Savepoint struct {
 	Mark
 }
 
+// RunSavepoint runs SAVEPOINT. It returns error 25P01 outside a block, and 53200 if there is no memory.
 func (ctl *Control) RunSavepoint(name string) error {
 	if ctl.Tx.State != transaction.InBlock {
 		return pgerror.New(pgerror.NoActiveSQLTransaction, "SAVEPOINT can only be used in transaction blocks")
@@ -80,6 +81,7 @@ func (ctl *Control) truncateSavepoints(n int) {
 // maxKeptSavepoints is the capacity up to which the list of savepoints is reused by the next transaction.
 const maxKeptSavepoints = 64
 
+// RunRelease runs RELEASE SAVEPOINT. It returns error 25P01 outside a block, and 3B001 if there is no such savepoint.
 func (ctl *Control) RunRelease(name string) error {
 	if ctl.Tx.State != transaction.InBlock {
 		return pgerror.New(pgerror.NoActiveSQLTransaction, "RELEASE SAVEPOINT can only be used in transaction blocks")
@@ -93,6 +95,8 @@ func (ctl *Control) RunRelease(name string) error {
 	return nil
 }
 
+// RunRollbackTo runs ROLLBACK TO SAVEPOINT. It returns the errors of RunRelease, or the conflict that has made the
+// savepoint unreachable.
 func (ctl *Control) RunRollbackTo(ctx context.Context, name string) error {
 	if !ctl.Tx.HasBlock() {
 		return pgerror.New(pgerror.NoActiveSQLTransaction,

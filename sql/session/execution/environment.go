@@ -71,7 +71,7 @@ func (en *Environment) New(parameters []types.Datum) *exec.Env {
 	return env
 }
 
-// Collect runs a plan and returns its rows.
+// Collect runs a plan and returns its rows. It returns the errors of the statement.
 func (en *Environment) Collect(
 	ctx context.Context, plan *plan.Plan, parameters []types.Datum,
 ) (rows [][]types.Datum, affected int64, err error) {

@@ -37,7 +37,8 @@ func (o *Output) SendColumns(columns []plan.ResultColumn) {
 	}
 }
 
-// SendRows sends or stores rows that have already been computed.
+// SendRows sends or stores rows that have already been computed. It returns error 08P01 if the formats do not fit the
+// columns, and the errors of the connection or of spilling.
 func (o *Output) SendRows(columns []plan.ResultColumn, rows [][]types.Datum) error {
 	if len(rows) == 0 {
 		return nil
@@ -86,7 +87,7 @@ func (o *Output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]t
 	return nil
 }
 
-// CheckResultFormats refuses a list of formats that does not fit the columns.
+// CheckResultFormats refuses a list of formats that does not fit the columns. The error is 08P01.
 func CheckResultFormats(formats []int16, columns []plan.ResultColumn) error {
 	if n := len(formats); n > 1 && columns != nil && n != len(columns) {
 		return pgerror.Newf(pgerror.ProtocolViolation,

@@ -95,7 +95,7 @@ func (n *Channels) change(c parser.Listen) error {
 	return nil
 }
 
-// UnlistenAll is UNLISTEN *.
+// UnlistenAll is UNLISTEN *. It returns error 53200 if there is no memory.
 func (n *Channels) UnlistenAll() error { return n.change(parser.Listen{Kind: "unlisten"}) }
 
 // applyChanges makes the LISTEN and UNLISTEN statements of a transaction that has committed take effect.
@@ -141,7 +141,8 @@ func (n *Channels) Close() {
 	n.trimListener()
 }
 
-// Run runs LISTEN, UNLISTEN and NOTIFY.
+// Run runs LISTEN, UNLISTEN and NOTIFY. It returns error 22023 for a bad channel or payload, 54000 for too many
+// notifications, and 53200 if there is no memory.
 func (n *Channels) Run(l *parser.Listen) (string, error) {
 	switch l.Kind {
 	case "notify":
@@ -201,7 +202,8 @@ func (n *Channels) NotificationQueueUsage(ctx context.Context) float64 {
 	return n.Peers.AskAll(ctx, &peer.Request{QueueUsage: true}).QueueUsage
 }
 
-// Commit commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY.
+// Commit commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY. It returns the
+// errors of txn.Txn.Commit.
 func (n *Channels) Commit(ctx context.Context) error {
 	// Listening begins before the commit, so that the session misses nothing that commits afterwards.
 	err := n.listenToNewChannels(ctx)

@@ -14,7 +14,7 @@ import (
 // AssignAtLogin applies one setting to a new session. If the parameter stored is true, the setting is a default from
 // ALTER ROLE or ALTER DATABASE … SET, and otherwise it comes from the client's startup packet. A stored default needs
 // no privilege check, because that was done when it was stored. The exception is a setting that names a role, for which
-// the user's membership is always checked now.
+// the user's membership is always checked now. It returns the errors of Assign, and 42704 for an unknown parameter.
 func (ed *Editor) AssignAtLogin(
 	ctx context.Context, x *catalog.Transaction, name, text string, stored bool,
 ) error {
@@ -39,7 +39,8 @@ func (ed *Editor) AssignAtLogin(
 }
 
 // ChangeDefaults applies SET or RESET to the stored settings of a role, a database or a routine. As in PostgreSQL,
-// RESET ALL keeps the settings that the user may not change.
+// RESET ALL keeps the settings that the user may not change. It returns the errors of RunSet, 0A000 for a parameter
+// that cannot have a default, and 54000 if the list is too large.
 func (ed *Editor) ChangeDefaults(
 	ctx context.Context, old catalog.Settings, n *parser.Set,
 ) (catalog.Settings, error) {

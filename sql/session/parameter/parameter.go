@@ -62,7 +62,7 @@ func (ed *Editor) authorizeSet(g *settings.Parameter) error {
 	return ed.authorize(ed.Types.Ctx, ed.Tx.Catalog, g)
 }
 
-// RunSet runs SET and RESET.
+// RunSet runs SET and RESET. It returns error 42704 for an unknown parameter, and the errors of Assign.
 func (ed *Editor) RunSet(n *parser.Set) (tag string, err error) {
 	tag = "SET"
 	if n.Reset {
@@ -140,7 +140,8 @@ func (ed *Editor) runSetModes(ctx context.Context, n *parser.Set) error {
 	return nil
 }
 
-// Assign validates and sets the value of a setting, and returns the value as SHOW prints it.
+// Assign validates and sets the value of a setting, and returns the value as SHOW prints it. It returns error 22023 for
+// a bad value, 42501 without the privilege, and 55P02 for a parameter that cannot be changed.
 func (ed *Editor) Assign(g *settings.Parameter, text string, local bool) (string, error) {
 	switch g.Name {
 	case "transaction_isolation":
@@ -245,7 +246,8 @@ func (ed *Editor) setRole(
 	return nil
 }
 
-// Reset restores the value that a setting had when the session began.
+// Reset restores the value that a setting had when the session began. It returns the errors of Assign, and 0A000 for a
+// mode of the transaction.
 func (ed *Editor) Reset(g *settings.Parameter, local bool) error {
 	switch g.Name {
 	case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
@@ -305,7 +307,7 @@ func (ed *Editor) Show(g *settings.Parameter) string {
 	return ed.Settings.Current.Get(g)
 }
 
-// RunShow runs SHOW.
+// RunShow runs SHOW. It returns error 42704 for an unknown parameter.
 func (ed *Editor) RunShow(n *parser.Show, out *execution.Output) error {
 	columns, err := ed.ShowColumns(n.Name)
 	if err != nil {
@@ -350,7 +352,7 @@ func (ed *Editor) qualifiedConfiguration(g *settings.Parameter, text string) (st
 	return catalog.QualifiedName(ed.Types.Ctx, ed.Tx.Catalog, f), nil
 }
 
-// ShowColumns returns the result columns of SHOW.
+// ShowColumns returns the result columns of SHOW. It returns error 42704 for an unknown parameter.
 func (ed *Editor) ShowColumns(name string) ([]plan.ResultColumn, error) {
 	if name == "all" {
 		return []plan.ResultColumn{TextColumn("name"), TextColumn("setting"), TextColumn("description")}, nil
@@ -406,6 +408,7 @@ func (ed *Editor) SetSetting(_ context.Context, name string, value types.Datum, 
 	return ed.Assign(g, value.S, local)
 }
 
+// TextColumn returns a result column of type text.
 func TextColumn(name string) plan.ResultColumn {
 	return plan.ResultColumn{Name: name, Type: types.Text}
 }

@@ -33,6 +33,7 @@ func (pl *Planner) BoundTriggerCondition(ctx context.Context, t *catalog.Table,
 }
 
 // DomainCheck compiles the constraints of the domains in a type, and reports whether they call user-defined functions.
+// It returns the errors of binding them.
 func (pl *Planner) DomainCheck(ctx context.Context, t *types.T) (_ copyio.Check, callsRoutines bool, _ error) {
 	const id = 1 << 16 // The binder numbers its own columns from 1.
 	c := pl.BindContext(ctx, pl.Tx.Catalog, "", nil)

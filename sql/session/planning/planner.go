@@ -198,7 +198,8 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 }
 
 // Describe binds a statement without planning it, and returns its result columns and parameter types. As in
-// PostgreSQL, it neither evaluates constant expressions nor checks privileges on relations.
+// PostgreSQL, it neither evaluates constant expressions nor checks privileges on relations. It returns the errors of
+// binding.
 func (pl *Planner) Describe(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T,
 ) ([]plan.ResultColumn, []*types.T, error) {
@@ -263,6 +264,7 @@ func ModifiesRows(n plan.Node) bool {
 	return false
 }
 
+// TagNames has the command name for each plan.Tag.
 var TagNames = [...]string{
 	plan.TagSelect: "SELECT", plan.TagInsert: "INSERT", plan.TagUpdate: "UPDATE", plan.TagDelete: "DELETE",
 	plan.TagMerge: "MERGE",

@@ -136,7 +136,8 @@ type lockedRelations struct {
 	viewUses []catalog.TableUse
 }
 
-// Lock takes the locks for another execution of a plan. It returns false if the statement must be planned again.
+// Lock takes the locks for another execution of a plan. It returns false if the statement must be planned again. It
+// returns the errors of waiting for a lock.
 func (c *Cached) Lock(ctx context.Context, x *catalog.Transaction) (bool, error) {
 	return c.lockAll(ctx, x, c.Uses)
 }

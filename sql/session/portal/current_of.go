@@ -14,7 +14,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// CurrentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF.
+// CurrentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF. It returns error 34000
+// if there is no such cursor, 24000 if that is not positioned on a row of the table, and 0A000 if the key may have
+// changed.
 func (ps *Set) CurrentKey(ctx context.Context, name string, table *catalog.Table) ([]types.Datum, error) {
 	p := ps.byName[name]
 	if p == nil {

@@ -66,7 +66,8 @@ const (
 // fewRowsBytes is the size up to which keepFew retains rows.
 const fewRowsBytes = 1 << 20
 
-// RunDeclare runs DECLARE CURSOR.
+// RunDeclare runs DECLARE CURSOR. It returns error 25P01 outside a block, 42P03 if the name is in use, and the errors
+// of CheckCursorOptions and of planning.
 func (ps *Set) RunDeclare(
 	ctx context.Context, n *parser.DeclareCursor, p *statement.Prepared, parameters []types.Datum,
 ) error {
@@ -92,7 +93,7 @@ func (ps *Set) RunDeclare(
 		return pgerror.New(pgerror.FeatureNotSupported,
 			"DECLARE CURSOR must not contain data-modifying statements in WITH")
 	}
-	if err := ps.Tx.CheckPlanWritable(ctx, c.Plan, "SELECT FOR UPDATE"); err != nil {
+	if err := ps.Tx.UsePlan(ctx, c.Plan, c.Uses, "SELECT FOR UPDATE"); err != nil {
 		return err
 	}
 	executable, err := exec.Prepare(ctx, ps.Memory, c.Plan)
@@ -145,7 +146,8 @@ func (ps *Set) OpenCursor(
 	return portal, nil
 }
 
-// CheckCursorOptions refuses options that contradict each other or the query's locking clause.
+// CheckCursorOptions refuses options that contradict each other or the query's locking clause. The error is 42P11 or
+// 0A000.
 func CheckCursorOptions(n *parser.DeclareCursor) error {
 	locking := ""
 	if query, ok := n.Query.(*parser.Select); ok && len(query.Locks) > 0 {
@@ -192,7 +194,7 @@ func (ps *Set) makeCursor(ctx context.Context, p *Portal) error {
 }
 
 // MaterializeHoldable reads all remaining rows of the WITH HOLD cursors, because their transaction is about to commit.
-// It calls admit before it reads one.
+// It calls admit before it reads one. It returns the errors of admit and of the queries.
 func (ps *Set) MaterializeHoldable(ctx context.Context, admit func(context.Context) error) error {
 	for _, p := range ps.byName {
 		if !p.holdable() || p.Held {
@@ -343,7 +345,7 @@ func (p *Portal) fetch(
 	return count, nil
 }
 
-// RunFetch runs FETCH and MOVE.
+// RunFetch runs FETCH and MOVE. It returns the errors of FindCursor and of Portal.Move.
 func (ps *Set) RunFetch(ctx context.Context, n *parser.Fetch, out *execution.Output) (client.CommandTag, error) {
 	tag := client.CommandTag{Name: "FETCH", Counted: true}
 	if n.Move {
@@ -403,7 +405,8 @@ func (ps *Set) FindCursor(ctx context.Context, name string) (*Portal, error) {
 	return p, ps.makeCursor(ctx, p)
 }
 
-// Move moves a cursor as a FETCH or MOVE says, passes the rows to emit, and returns their number.
+// Move moves a cursor as a FETCH or MOVE says, passes the rows to emit, and returns their number. It returns error
+// 55000 if the cursor cannot move backward, and the errors of the query and of emit.
 func (p *Portal) Move(ctx context.Context, n *parser.Fetch, emit func([]types.Datum) error) (int64, error) {
 	switch n.Direction {
 	case parser.FetchForward:
@@ -477,7 +480,8 @@ func (ps *Set) runCursor(ctx context.Context, p *Portal, limit int64) (suspended
 	return err == nil && p.count == limit, err
 }
 
-// RunCloseCursor runs CLOSE.
+// RunCloseCursor runs CLOSE. It returns error 34000 if there is no such cursor, 24000 if that is in use, and 42501 if
+// it has rights that the running SQL lacks.
 func (ps *Set) RunCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
 		ps.closeIf(func(p *Portal) bool {

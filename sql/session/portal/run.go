@@ -12,7 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Start takes the statement's snapshot, chooses a plan and starts its operators.
+// Start takes the statement's snapshot, chooses a plan and starts its operators. It returns the errors of planning,
+// 25006 if the plan writes in a read-only transaction, and 42P02 for a parameter in a simple query.
 func (ps *Set) Start(ctx context.Context, p *Portal) error {
 	if err := ps.Tx.BeginStatement(ctx); err != nil {
 		return err
@@ -21,18 +22,13 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 	if p.Prepared, p.Parameters, err = ps.Statements.PlanExecution(ctx, p.Prepared, p.Parameters); err != nil {
 		return err
 	}
-	if err := ps.Tx.CheckNotScanned(p.Prepared.Cached.Uses); err != nil {
-		return err
-	}
 	plan := p.Prepared.Cached.Plan
 	if p.Simple && !p.Prepared.IsParameterized() && len(plan.Parameters) > 0 {
 		return ps.Planner.RefuseParameters(ctx, p.Prepared.Statement.AST, p.Prepared.Text)
 	}
-	ps.Tx.LockedRows = ps.Tx.LockedRows || len(plan.Locked) > 0
-	if ps.Tx.ReadOnly && !plan.ReadOnly {
-		if err := ps.Tx.CheckPlanWritable(ctx, plan, planning.WritingName(p.Prepared.Statement.AST, plan)); err != nil {
-			return err
-		}
+	name := planning.WritingName(p.Prepared.Statement.AST, plan)
+	if err := ps.Tx.UsePlan(ctx, plan, p.Prepared.Cached.Uses, name); err != nil {
+		return err
 	}
 	p.Columns = p.Prepared.Columns
 	custom, err := ps.Statements.CustomPlan(ctx, p.Prepared, p.Parameters)
@@ -148,7 +144,7 @@ func (ps *Set) StartAnnounced(ctx context.Context, p *Portal, announce func([]pl
 }
 
 // Run sends the next rows of a started portal, at most limit unless that is 0. suspended is set if it stopped at
-// the limit.
+// the limit. It returns the errors of the statement and of the connection.
 func (ps *Set) Run(ctx context.Context, p *Portal, limit int64) (suspended bool, err error) {
 	if p.cursor != nil {
 		return ps.runCursor(ctx, p, limit)

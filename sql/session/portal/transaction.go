@@ -130,7 +130,8 @@ func (ps *Set) RewindCursors(m *CursorsMark) {
 	ps.unnamed = m.unnamed
 }
 
-// HoldLoopCursors reads the remaining rows of the cursors of FOR loops, because their transaction is about to end.
+// HoldLoopCursors reads the remaining rows of the cursors of FOR loops, because their transaction is about to end. It
+// returns error 55000 if one of them has changed rows, and the errors of the queries.
 func (ps *Set) HoldLoopCursors(ctx context.Context) error {
 	for _, p := range ps.byName {
 		c := p.cursor

@@ -35,7 +35,7 @@ func (gd *Guard) ResolveRelation(
 	return r, nil
 }
 
-// ResolveType resolves a type name with its modifiers.
+// ResolveType resolves a type name with its modifiers. It returns error 42704 if there is no such type.
 func (gd *Guard) ResolveType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
 	modifiers, err := n.ModifierWords()
 	if err != nil {
@@ -47,7 +47,8 @@ func (gd *Guard) ResolveType(ctx context.Context, n *parser.TypeName) (*types.T,
 	return catalog.TypeNamed(ctx, gd.Tx.Catalog, n.Names, modifiers, n.ArrayDepth)
 }
 
-// Sequence returns the sequence with the given OID, without locking it.
+// Sequence returns the sequence with the given OID, without locking it. It returns error 42P01 if there is no such
+// relation, and 42809 if that is not a sequence.
 func (gd *Guard) Sequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
 	gd.Tx.Open()
 	r, err := gd.Tx.Catalog.Unlocked().RelationByID(ctx, catalog.ID(id))

@@ -58,7 +58,7 @@ func (gd *Guard) Require(ctx context.Context, d catalog.Descriptor, anyOf catalo
 	return gd.RequireOf(ctx, gd.Scope.CallUser(), d, anyOf)
 }
 
-// RequireOf is require for another role.
+// RequireOf is Require for another role.
 func (gd *Guard) RequireOf(ctx context.Context, role string, d catalog.Descriptor, anyOf catalog.Privileges) error {
 	rights, err := gd.RightsOf(ctx, role)
 	if err != nil {
@@ -147,6 +147,9 @@ func (gd *Guard) CheckHistoricalUse(relations []catalog.Relation) error {
 	return nil
 }
 
+// AssumeSize sets the size that the planner assumes for a table until it is analyzed again. It returns error 42501
+// unless the user may maintain the table, 25006 in a read-only transaction, and 22003 for a number of rows that is out
+// of range.
 func (gd *Guard) AssumeSize(ctx context.Context, t *catalog.Table, rows float64, pages int64) error {
 	x := gd.Tx.Catalog
 	rights, err := gd.Rights(ctx)

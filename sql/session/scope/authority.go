@@ -126,6 +126,7 @@ func (sc *Scope) TakeCallAuthor() (author string) {
 	return author
 }
 
+// NotForJob returns error 42501 for something that catalog.JobRole may not do. action completes "permission denied to".
 func NotForJob(action string) error {
 	return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to %s as %s", action, catalog.JobRole).
 		WithDetail("A job does not have the rights of a superuser.").

@@ -18,7 +18,8 @@ type identities struct {
 	epoch uint64
 }
 
-// CheckIdentity terminates the session if the name of one of its current roles has passed to another role.
+// CheckIdentity terminates the session if the name of one of its current roles has passed to another role. It then
+// returns error 28000.
 func (sc *Scope) CheckIdentity(ctx context.Context) error {
 	epoch := sc.Manager.Epoch()
 	if epoch == sc.identities.epoch {

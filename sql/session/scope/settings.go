@@ -69,10 +69,12 @@ func (st *Settings) Init(defaults *settings.Values) {
 	}
 }
 
+// Snapshot returns the state for Restore and Rewind.
 func (st *Settings) Snapshot() SettingsSnapshot {
 	return SettingsSnapshot{Current: st.Current, nonLocal: st.nonLocal, customNames: len(st.custom)}
 }
 
+// Restore returns to an earlier state, as a rollback does.
 func (st *Settings) Restore(to SettingsSnapshot) { st.SettingsSnapshot = to }
 
 // Rewind is like restore, but for a retry, which must not see the custom names that the failed attempt has defined.
@@ -118,7 +120,8 @@ func (st *Settings) ResetAll() {
 	st.nonLocal, st.Current = next, next
 }
 
-// Find returns the built-in parameter with the given name, or a custom parameter that the session has set.
+// Find returns the built-in parameter with the given name, or a custom parameter that the session has set. It returns
+// error 42704 if there is none.
 func (st *Settings) Find(name string) (*settings.Parameter, error) {
 	g, err := settings.Find(name)
 	if err == nil {
@@ -148,7 +151,8 @@ func (st *Settings) Size() int64 {
 	return bytes
 }
 
-// Reserve charges the memory of a value that is about to be set. Settings.Apply releases any excess.
+// Reserve charges the memory of a value that is about to be set. Settings.Apply releases any excess. It returns error
+// 54000 for a value that is too long or for too many custom settings, and 53200 if there is no memory.
 func (st *Settings) Reserve(ctx context.Context, g *settings.Parameter, value string) error {
 	if len(value) > maxSettingLength && !settings.IsCustom(g.Name) {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "value for parameter \"%s\" is longer than %d bytes", g.Name,
@@ -230,7 +234,8 @@ func (st *Settings) backslashEscapes() bool {
 	return st.Current.BackslashEscapes && !st.Current.MySQL
 }
 
-// StandardStrings converts SQL that is written for the session's standard_conforming_strings to standard SQL.
+// StandardStrings converts SQL that is written for the session's standard_conforming_strings to standard SQL. It
+// returns error 42601 if the text cannot be scanned.
 func (st *Settings) StandardStrings(text string) (string, error) {
 	if !st.backslashEscapes() {
 		return text, nil

@@ -146,7 +146,8 @@ type cachedQuery struct {
 }
 
 // SimpleStatements returns the statements of a simple query. If the session has cached a query with the same key, they
-// already have plans and operators. A query is cached in the session once the node has seen its key twice.
+// already have plans and operators. A query is cached in the session once the node has seen its key twice. It returns
+// the errors of Parse.
 func (ss *Set) SimpleStatements(text string) ([]*Prepared, error) {
 	if len(text) > planning.MaxCachedText || ss.Settings.Current.DiscardCaches {
 		list, err := ss.Parse(text)
@@ -201,7 +202,7 @@ func (ss *Set) ParseNested(ctx context.Context, text string) ([]parser.Statement
 }
 
 // Parse parses a query string in the session's dialect. The syntax trees of a large one are charged to the session
-// until the end of the protocol message.
+// until the end of the protocol message. It returns error 42601 for bad syntax, and 53200 if there is no memory.
 func (ss *Set) Parse(text string) ([]parser.Statement, error) {
 	return ss.parseIn(ss.Dialect.Syntax(), text)
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// ResultTypeChanged returns error 0A000 for a statement whose result columns differ from those that the client was
+// told.
 func ResultTypeChanged() error {
 	return pgerror.New(pgerror.FeatureNotSupported, "cached plan must not change result type").
 		WithOrigin(pgerror.StaleResultType)
@@ -50,7 +52,8 @@ func (p *Prepared) request(values []types.Datum) planning.Request {
 }
 
 // CustomPlan plans a statement for the values of its parameters and returns the operators. It returns nil if the
-// generic plan is good enough.
+// generic plan is good enough. It returns the errors of planning, and 0A000 if a historical query had other columns at
+// its time.
 func (ss *Set) CustomPlan(ctx context.Context, p *Prepared, values []types.Datum) (*exec.Prepared, error) {
 	c := p.Cached
 	if !c.WantsCustomPlan() && !c.Plan.AwaitsValues {
@@ -67,6 +70,7 @@ func (ss *Set) CustomPlan(ctx context.Context, p *Prepared, values []types.Datum
 	return exec.Prepare(ctx, ss.Memory, custom.Plan)
 }
 
+// SameColumns reports whether two results have the same names and types.
 func SameColumns(a, b []plan.ResultColumn) bool {
 	return slices.EqualFunc(a, b, func(a, b plan.ResultColumn) bool { return a.Name == b.Name && a.Type.Equal(b.Type) })
 }

@@ -127,7 +127,8 @@ func (ss *Set) Find(name []byte) (*Prepared, error) {
 	return nil, Undefined(string(name))
 }
 
-// Add registers a prepared statement under its name, replacing any other of that name.
+// Add registers a prepared statement under its name, replacing any other of that name. It returns error 53200 if there
+// is no memory.
 func (ss *Set) Add(p *Prepared) error {
 	p.kept, p.treeBytes = true, int64(len(p.Name))+p.SourceBytes()
 	if err := ss.charge(p, p.Cached); err != nil {
@@ -267,7 +268,7 @@ func (ss *Set) addSimple(text string, l *postgres.Literals, e *statementEntry, l
 	}
 }
 
-// RunDeallocate runs DEALLOCATE.
+// RunDeallocate runs DEALLOCATE. It returns error 26000 if there is no such statement.
 func (ss *Set) RunDeallocate(n *parser.Deallocate) (string, error) {
 	if n.Name == "" {
 		ss.removeNamed()
@@ -280,16 +281,18 @@ func (ss *Set) RunDeallocate(n *parser.Deallocate) (string, error) {
 	return "DEALLOCATE", nil
 }
 
+// Duplicate returns error 42P05 for the name of a prepared statement.
 func Duplicate(name string) error {
 	return pgerror.Newf(pgerror.DuplicatePreparedStatement, "prepared statement \"%s\" already exists", name)
 }
 
+// Undefined returns error 26000 for the name of a prepared statement.
 func Undefined(name string) error {
 	return pgerror.Newf(pgerror.InvalidSQLStatementName, "prepared statement \"%s\" does not exist", name).
 		WithOrigin(pgerror.MissingStatement)
 }
 
-// AddFromSQL is add for the statement of a PREPARE, which must have been described.
+// AddFromSQL is Add for the statement of a PREPARE, which must have been described.
 func (ss *Set) AddFromSQL(p *Prepared) error {
 	ss.serial++
 	p.serial, p.Statement.Parameters = ss.serial, len(p.Parameters)
@@ -371,7 +374,8 @@ func (ss *Set) EndQuery() {
 	ss.trimIdle(ss.Caches)
 }
 
-// BindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments.
+// BindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments. It returns error
+// 26000 if there is no such statement, 42601 for a wrong number of arguments, and the errors of evaluating them.
 func (ss *Set) BindExecute(ctx context.Context, n *parser.Execute) (*Prepared, *bind.Arguments, error) {
 	p := ss.Named(n.Name)
 	if p == nil || n.Name == "" {
@@ -445,6 +449,7 @@ const statementBytes = 512
 // maxIdleBytes limits the plans and operators that a session caches for later executions.
 const maxIdleBytes = 8 << 20
 
+// ParameterBytes returns the memory of parameter values.
 func ParameterBytes(parameters []types.Datum) (bytes int64) {
 	for _, d := range parameters {
 		bytes += types.DatumBytes + d.Size()

@@ -40,7 +40,8 @@ type Gate struct {
 }
 
 // Admit waits until admission control lets a statement run. The session keeps the slot until the end of the protocol
-// message. Only the first statement of a transaction can wait, because delaying a later one would prolong its locks.
+// message. Only the first statement of a transaction can wait, because delaying a later one would prolong its locks. It
+// returns the errors of TakeTicket and of admission.Controller.Admit.
 func (g *Gate) Admit(ctx context.Context, n parser.Node) (err error) {
 	if err := g.awaitBudget(ctx, n); err != nil {
 		return err
@@ -97,7 +98,8 @@ func (g *Gate) awaitBudget(ctx context.Context, n parser.Node) error {
 }
 
 // TakeTicket counts the rest of the protocol message among the statements of the session's role. A commit calls it too
-// if it has deferred checks to run or cursors to read, which can take as long as any query.
+// if it has deferred checks to run or cursors to read, which can take as long as any query. It returns the error of ctx
+// or of rolebudget.Role.Await.
 func (g *Gate) TakeTicket(ctx context.Context) error {
 	if g.budget == nil || g.hasTicket {
 		return nil

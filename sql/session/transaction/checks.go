@@ -79,6 +79,7 @@ func (tx *Transaction) CheckFailed(ast parser.Node) error {
 	return InFailedBlock()
 }
 
+// InFailedBlock returns error 25P02.
 func InFailedBlock() error {
 	return pgerror.New(pgerror.InFailedSQLTransaction,
 		"current transaction is aborted, commands ignored until end of transaction block")
@@ -104,4 +105,17 @@ func (tx *Transaction) CheckNotScanned(uses []catalog.TableUse) error {
 			tx.scanned.Name)
 	}
 	return nil
+}
+
+// UsePlan is called before a plan runs, with the tables that it writes or locks rows in. what names its statement. It
+// returns the errors of CheckNotScanned and CheckPlanWritable.
+func (tx *Transaction) UsePlan(ctx context.Context, p *plan.Plan, uses []catalog.TableUse, what string) error {
+	if err := tx.CheckNotScanned(uses); err != nil {
+		return err
+	}
+	tx.LockedRows = tx.LockedRows || len(p.Locked) > 0
+	if !tx.ReadOnly || p.ReadOnly {
+		return nil
+	}
+	return tx.CheckPlanWritable(ctx, p, what)
 }

@@ -103,10 +103,8 @@ func (cl *Cluster) askOrExclude(
 		if err := cl.Manager.Exclude(ctx, node); err != nil {
 			return nil, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := hlc.Sleep(ctx, pause); err != nil {
+			return nil, err
 		}
 	}
 }

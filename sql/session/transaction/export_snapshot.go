@@ -34,7 +34,8 @@ func (tx *Transaction) ExportSnapshot(ctx context.Context) (string, error) {
 	return tx.Activity.ExportSnapshot(snapshot)
 }
 
-// ImportSnapshot runs SET TRANSACTION SNAPSHOT.
+// ImportSnapshot runs SET TRANSACTION SNAPSHOT. It returns error 25001 after a query, 22023 for an unknown identifier,
+// and 0A000 if the modes or the databases do not match.
 func (tx *Transaction) ImportSnapshot(ctx context.Context, id string) error {
 	if tx.State != InBlock && !tx.MultiStatement {
 		tx.Notices.Send("WARNING",
@@ -66,11 +67,11 @@ func (tx *Transaction) ImportSnapshot(ctx context.Context, id string) error {
 	if refusal != "" {
 		return pgerror.New(pgerror.FeatureNotSupported, refusal)
 	}
-	if err := tx.Clock.Update(snapshot.Timestamp); err != nil {
+	if err := tx.Cluster.Clock.Update(snapshot.Timestamp); err != nil {
 		return err
 	}
 	if snapshot.Historical {
-		tx.AsOf, tx.ReadOnly = snapshot.Timestamp, true
+		tx.ReadHistory(snapshot.Timestamp)
 	} else {
 		tx.imported = snapshot.Timestamp
 	}

@@ -92,7 +92,7 @@ func (tx *Transaction) RecordPreparedCommit(ctx context.Context) error {
 		return tx.RecordCommit(ctx, tx.KV)
 	}
 	record := func(ctx context.Context, t *txn.Txn) error { return outcome.Record(ctx, t, tx.xid, outcome.Unknown) }
-	return tx.DB.Run(ctx, txn.Options{Name: "transaction outcome"}, record)
+	return tx.Cluster.DB.Run(ctx, txn.Options{Name: "transaction outcome"}, record)
 }
 
 // UnknownOutcomeDelay is how long a transaction counts as running after its commit has had an unknown outcome. It
@@ -111,7 +111,7 @@ func (tx *Transaction) EndTransactionID(delay time.Duration) {
 		tx.Cluster.outcomes.End(tx.xid)
 	}
 	if tx.xid != 0 {
-		tx.Cluster.xids.End(tx.xid, tx.Clock.Now().Add(delay))
+		tx.Cluster.xids.End(tx.xid, tx.Cluster.Clock.Now().Add(delay))
 		tx.xid = 0
 	}
 }

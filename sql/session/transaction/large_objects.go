@@ -34,11 +34,14 @@ func (l OpenLargeObjects) OpenedBefore(earlier OpenLargeObjects) OpenLargeObject
 	return kept
 }
 
-// With returns a copy of l in which a descriptor is replaced or appended.
-func (l OpenLargeObjects) With(descriptor int, o OpenLargeObject) OpenLargeObjects {
-	return slices.Concat(l[:descriptor], OpenLargeObjects{o}, l[min(descriptor+1, len(l)):])
+// Set replaces or appends a descriptor, in a copy of the list.
+func (l *OpenLargeObjects) Set(descriptor int, o OpenLargeObject) {
+	old := *l
+	*l = slices.Concat(old[:descriptor], OpenLargeObjects{o}, old[min(descriptor+1, len(old)):])
 }
 
+// Get returns an open descriptor. It returns error 42704 if there is none, and 55000 if it is needed for writing but
+// was opened only for reading.
 func (l OpenLargeObjects) Get(descriptor int, forWriting bool) (OpenLargeObject, error) {
 	if descriptor < 0 || descriptor >= len(l) || l[descriptor].Object == nil {
 		return OpenLargeObject{}, pgerror.Newf(pgerror.UndefinedObject, "invalid large-object descriptor: %d",
@@ -51,6 +54,8 @@ func (l OpenLargeObjects) Get(descriptor int, forWriting bool) (OpenLargeObject,
 	return l[descriptor], nil
 }
 
+// WritableLargeObject is OpenLargeObjects.Get for a function that writes. It also returns error 25006 in a read-only
+// transaction.
 func (tx *Transaction) WritableLargeObject(descriptor int, function string) (OpenLargeObject, error) {
 	if err := tx.CheckWritable(function); err != nil {
 		return OpenLargeObject{}, err

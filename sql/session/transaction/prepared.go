@@ -37,6 +37,7 @@ type PreparedEntry struct {
 	state  txn.PreparedState
 }
 
+// PreparedKey returns the key of the entry for a prepared transaction.
 func PreparedKey(name string) []byte { return append(slices.Clip(keys.PreparedPrefix), name...) }
 
 // ListPrepared returns the prepared transactions of all databases.

@@ -17,7 +17,7 @@ import (
 
 // TakeCertainSnapshot gives the transaction a snapshot without an uncertainty interval, which costs a round trip to the
 // other nodes (see txn.Txn.RemoveUncertainty). It does nothing if the snapshot can no longer be changed because an
-// earlier statement has used it.
+// earlier statement has used it. The errors are those of that method.
 func (tx *Transaction) TakeCertainSnapshot(ctx context.Context) error {
 	if tx.Rechecks() && !tx.InRoutine() && !tx.KV.CanTakeSnapshot() {
 		tx.KV.Step() // Only planning has used the statement's snapshot.
@@ -35,7 +35,7 @@ func (tx *Transaction) awaitSerializableWriters() {
 	var first []catalog.Activity
 	// The caller notices the end of the context.
 	_, _ = monitor.Poll(tx.Types.Ctx, math.MaxInt64, func() (bool, error) {
-		sessions := tx.Peers.AskAll(tx.Types.Ctx, &peer.Request{Sessions: true}).Sessions
+		sessions := tx.Cluster.Peers.AskAll(tx.Types.Ctx, &peer.Request{Sessions: true}).Sessions
 		if first == nil {
 			first = sessions
 		}
@@ -59,24 +59,21 @@ func (tx *Transaction) awaitSerializableWriters() {
 // The function waits until that time has passed, after which reads at it cannot fail and do not push new writers.
 func (tx *Transaction) waitForSafeSnapshot() hlc.Timestamp {
 	tx.awaitSerializableWriters()
-	clock := tx.Clock
+	clock := tx.Cluster.Clock
 	at := clock.Now().Add(clock.MaxOffset())
 	for {
 		left := time.Duration(at.WallTime - clock.Now().WallTime)
 		if left < 0 {
 			return at
 		}
-		timer := time.NewTimer(left + time.Millisecond)
-		select {
-		case <-timer.C:
-		case <-tx.Types.Ctx.Done():
-			timer.Stop()
+		if hlc.Sleep(tx.Types.Ctx, left+time.Millisecond) != nil {
 			return at // The statement will fail because its context has ended.
 		}
 	}
 }
 
-// PastTimestamp converts the value of an operand, and checks that it is not in the future.
+// PastTimestamp converts the value of an operand, and checks that it is not in the future. It returns error 22004 for
+// NULL, and 22023 for a time in the future or before 1970.
 func (tx *Transaction) PastTimestamp(
 	ctx context.Context, kind *types.T, value types.Datum,
 ) (at hlc.Timestamp, err error) {
@@ -86,9 +83,9 @@ func (tx *Transaction) PastTimestamp(
 	if at, err = asof.Of(tx.Types, kind, value); err != nil {
 		return at, err
 	}
-	clock := tx.Clock
+	clock := tx.Cluster.Clock
 	if clock.Now().Less(at) { // It may be a commit time from a node whose clock is ahead.
-		if err := tx.DB.PassBarrier(ctx); err != nil {
+		if err := tx.Cluster.DB.PassBarrier(ctx); err != nil {
 			return at, err
 		}
 	}
@@ -109,7 +106,8 @@ const (
 )
 
 // ValidateIfSlow is called at the end of a client's statement, before its result is complete. If a serializable block
-// will have to validate its reads at the commit, it does so now, while the statement can still be retried.
+// will have to validate its reads at the commit, it does so now, while the statement can still be retried. It returns a
+// retryable error if the reads are no longer valid.
 func (tx *Transaction) ValidateIfSlow(ctx context.Context) error {
 	if tx.State != InBlock || tx.KV == nil || tx.NamedLevel || tx.KV.Options().Isolation != kvpb.Serializable {
 		return nil

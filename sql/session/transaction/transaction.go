@@ -12,14 +12,13 @@ package transaction
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/activity"
@@ -27,7 +26,6 @@ import (
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/scope"
-	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
@@ -59,14 +57,9 @@ type Modes struct {
 	imported    hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
 }
 
-// Transaction is the state of a session's SQL transaction. kv and catalog are nil until a statement needs them.
+// Transaction is a session's SQL transaction. It is not safe for concurrent use.
 type Transaction struct {
 	Cluster  *Cluster
-	Clock    *hlc.Clock
-	DB       *txn.DB
-	Logger   *slog.Logger
-	Manager  *catalog.Manager
-	Peers    *peer.Cluster
 	Request  *client.Request
 	Types    *types.Context
 	Notices  *client.Notices
@@ -75,27 +68,89 @@ type Transaction struct {
 	Settings *scope.Settings
 	Scope    *scope.Scope
 	Dialect  dialect.Hooks
+	Limits   catalog.Limits
 
-	// Limits is passed to the catalog.
-	Limits catalog.Limits
-
-	State   State
+	State State
+	// KV and Catalog are nil until Open is called. They are either both nil or both set.
 	KV      *txn.Txn
 	Catalog *catalog.Transaction
-
 	Modes
+	Extent
+	Retries
+	Progress
+	Nesting
+
 	// NextModes is nil or overrides the defaults in the next transaction that runs a statement.
 	NextModes *parser.TransactionModes
 	// StartSettings are the settings that a rollback restores.
 	StartSettings scope.SettingsSnapshot
 	// HasSavepoints is set while the block has a savepoint.
 	HasSavepoints bool
-	// Unreplayable is set once the transaction has done something that cannot be replayed.
-	Unreplayable bool
+	// Irreversible counts the effects that no rewind undoes. See PreventRetry.
+	Irreversible atomic.Int64
+	// Deferred holds the pending checks of deferred constraints.
+	Deferred     exec.Deferred
+	LargeObjects OpenLargeObjects
+	// orderedXID is the last number that ShownTransactionID has returned, and trackedXID the last one that has been
+	// passed to outcome.Log.Begin, in any transaction.
+	orderedXID, trackedXID uint64
 	// atEnd is called when the transaction ends.
 	atEnd []func()
+}
 
-	// Callers are the running statements. A routine must call callers.Suspend before it uses the transaction.
+// Extent says how a transaction relates to the client's messages. It is zero at the start of each transaction.
+type Extent struct {
+	// MultiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
+	// a transaction block.
+	MultiStatement bool
+	// Pipelined is set once an Execute message has run in an implicit transaction. MoreFollows is set while an Execute
+	// runs that is not known to be the last before the Sync.
+	Pipelined, MoreFollows bool
+	// Continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
+	// that would repeat the whole CALL.
+	Continued bool
+	// Unused is set in such a transaction until the procedure does anything in it other than SET.
+	Unused bool
+}
+
+// Retries holds what one attempt of a transaction tells the next. It is zero at the start of each transaction.
+type Retries struct {
+	// Retried is set if the transaction has been restarted.
+	Retried bool
+	// Unreplayable is set once the transaction has done something that cannot be replayed.
+	Unreplayable bool
+	// DeferredChecks is set if an INSERT of this attempt has left its uniqueness checks to the commit.
+	DeferredChecks bool
+}
+
+// Progress records what the statements of a transaction have done. It is zero at the start of each attempt.
+type Progress struct {
+	// Statements counts the statements that have used the KV transaction.
+	Statements int
+	// RanDDL is set after a schema change, and LockedRows after a query with a locking clause.
+	RanDDL, LockedRows bool
+	// Slow is set once a statement of the block has taken slowStatement.
+	Slow bool
+	// ShowedTemporary is set if current_schema has returned the temporary schema before it exists. PostgreSQL creates
+	// the schema at that point, and then refuses to prepare the transaction.
+	ShowedTemporary bool
+	// GuardsHistory is set once a historical transaction has planned a statement that calls routines, and in which a
+	// policy or a view decides which rows the user sees. It lasts, because the statement may be that of a cursor.
+	GuardsHistory bool
+	// FirstDraw is the time of the first call of nextval, or zero.
+	FirstDraw hlc.Timestamp
+	// Changed holds the row modification counts by table, for auto-analyze.
+	Changed []catalog.RowChanges
+
+	// xid is the number for txid_current and xmin, and recentXID the one for age(xid). Each is 0 until it is needed.
+	xid, recentXID uint64
+	// snapshot is the last result of CurrentSnapshot, or nil.
+	snapshot *currentSnapshot
+}
+
+// Nesting describes the statements and routines that are in progress. It is empty between the client's statements.
+type Nesting struct {
+	// Callers are the running statements. A routine must call Callers.Suspend before it uses the transaction.
 	Callers exec.Callers
 	// routines are the routine calls in progress, the outermost first.
 	routines []routineCall
@@ -103,63 +158,19 @@ type Transaction struct {
 	// must not start another. scanned is the table whose rows it is reading, or nil.
 	ChangingSchema bool
 	scanned        *catalog.Table
-
-	// Statements counts the statements that have run in the transaction.
-	Statements int
-	// Irreversible counts the effects that no rewind undoes. See PreventRetry.
-	Irreversible atomic.Int64
-	// DeferredChecks is set if an INSERT of this attempt has left its uniqueness checks to the commit.
-	DeferredChecks bool
-	// Continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
-	// that would repeat the whole CALL.
-	Continued bool
-	// Unused is set in such a transaction until the procedure does anything in it other than SET.
-	Unused bool
-	// Retried is set if the transaction or one of its statements has been retried.
-	Retried bool
-	// RanDDL is set if the transaction has run a schema change.
-	RanDDL bool
-	// LockedRows is set if it has run a query with a locking clause.
-	LockedRows bool
-	// ShowedTemporary is set if current_schema has returned the temporary schema before it exists. PostgreSQL creates
-	// the schema at that point, and then refuses to prepare the transaction.
-	ShowedTemporary bool
-	// MultiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
-	// a transaction block.
-	MultiStatement bool
-	// Pipelined is set once an Execute message has run in an implicit transaction. MoreFollows is set while an Execute
-	// runs that is not known to be the last before the Sync.
-	Pipelined, MoreFollows bool
-	// xid is the number for txid_current and xmin, and recentXID the one for age(xid). Each is 0 until it is needed.
-	xid, recentXID uint64
-	// orderedXID is the last number that ShownTransactionID has returned, in any transaction.
-	orderedXID uint64
-	// trackedXID is the last number that has been passed to outcome.Log.Begin, in any transaction.
-	trackedXID uint64
-	// FirstDraw is the time of the first call of nextval, or zero.
-	FirstDraw hlc.Timestamp
-	// Slow is set once a statement of the block has taken slowStatement.
-	Slow bool
-	// Changed holds the row modification counts by table, for auto-analyze.
-	Changed []catalog.RowChanges
-	// GuardsHistory is set once a historical transaction has planned a statement that calls routines, and in which a
-	// policy or a view decides which rows the user sees. It lasts, because the statement may be that of a cursor.
-	GuardsHistory bool
-	// Deferred holds the pending checks of deferred constraints.
-	Deferred exec.Deferred
-
-	// snapshot is the last result of CurrentSnapshot, or nil.
-	snapshot *currentSnapshot
-
-	LargeObjects OpenLargeObjects
 }
 
 // Init sets the modes of the next transaction from the session's defaults, and clears the state of the
 // previous one.
 func (tx *Transaction) Init() {
-	tx.EndTransactionID(0)
-	tx.init(tx.Settings.Current)
-	tx.Activity.XID.Store(0)
+	if invariants.Enabled && (tx.KV != nil || tx.HasSavepoints) {
+		invariants.Violated("a transaction begins before the previous one has ended")
+	}
+	v := tx.Settings.Current
+	tx.Modes = Modes{Isolation: v.Isolation, ReadOnly: v.ReadOnly, Deferrable: v.Deferrable}
+	tx.Extent, tx.Retries = Extent{}, Retries{}
+	tx.Irreversible.Store(0)
+	tx.beginAttempt()
 	tx.Activity.TimeTransaction(true)
 	if next := tx.NextModes; next != nil {
 		tx.Isolation = cmp.Or(next.Isolation, tx.Isolation)
@@ -179,20 +190,20 @@ func (tx *Transaction) BeginImplicit() {
 	}
 }
 
-func (tx *Transaction) init(v *settings.Values) {
-	tx.Modes = Modes{Isolation: v.Isolation, ReadOnly: v.ReadOnly, Deferrable: v.Deferrable}
-	tx.Irreversible.Store(0)
-	tx.MultiStatement, tx.Pipelined, tx.MoreFollows = false, false, false
-	tx.Retried, tx.DeferredChecks, tx.Continued, tx.Unused = false, false, false, false
-	tx.Unreplayable = false
-	tx.beginAttempt()
-}
-
 // beginAttempt clears what the statements of an earlier transaction or attempt have recorded.
 func (tx *Transaction) beginAttempt() {
-	tx.Statements, tx.Changed, tx.xid, tx.recentXID = 0, tx.Changed[:0], 0, 0
-	tx.snapshot, tx.LockedRows = nil, false
-	tx.RanDDL, tx.GuardsHistory, tx.ShowedTemporary, tx.Slow, tx.FirstDraw = false, false, false, false, hlc.Timestamp{}
+	tx.EndTransactionID(0)
+	tx.Activity.XID.Store(0)
+	tx.Progress = Progress{Changed: tx.Changed[:0]}
+}
+
+// ReadHistory makes the transaction a read-only one that sees the rows and the schema of an earlier time. The KV
+// transaction must not have begun.
+func (tx *Transaction) ReadHistory(at hlc.Timestamp) {
+	if invariants.Enabled && tx.KV != nil {
+		invariants.Violated("an open transaction is moved to %s", at)
+	}
+	tx.AsOf, tx.ReadOnly = at, true
 }
 
 // HasBlock reports whether the session is in a transaction block, which may have failed.
@@ -232,7 +243,7 @@ func (tx *Transaction) Open() {
 	if !tx.AsOf.IsEmpty() {
 		tx.Types.ExpiryTime = datetime.TimestampOf(tx.Types.Clock.TimeOf(tx.AsOf))
 	}
-	tx.KV = tx.DB.Begin(o)
+	tx.KV = tx.Cluster.DB.Begin(o)
 	tx.beginCatalog()
 	tx.Activity.SerializableWriter.Store(o.Isolation == kvpb.Serializable && !tx.ReadOnly && o.AsOf.IsEmpty())
 	tx.Activity.SetTransaction(tx.KV)
@@ -241,7 +252,7 @@ func (tx *Transaction) Open() {
 
 // beginCatalog gives the KV transaction its view of the schema.
 func (tx *Transaction) beginCatalog() {
-	tx.Catalog = tx.Manager.Begin(tx.KV, tx.Scope.Names())
+	tx.Catalog = tx.Cluster.Manager.Begin(tx.KV, tx.Scope.Names())
 	tx.Scope.Attach(tx.Catalog)
 	tx.Catalog.SetLimits(tx.Limits)
 	tx.Catalog.SetReader(tx)
@@ -254,12 +265,12 @@ func (tx *Transaction) publishLocks() {
 	tx.Advisory.Protect(tx.KV)
 }
 
-// DiscardKV is RollbackKV for an open KV transaction that statistics should not count.
+// DiscardKV rolls back the open KV transaction and releases its locks. The SQL transaction continues.
 func (tx *Transaction) DiscardKV() {
 	ctx := context.Background()
 	// The KV transaction is rolled back first, because it may hold locks on keys that the catalog must clean up.
 	if err := tx.KV.Rollback(ctx); err != nil {
-		tx.Logger.Debug("rollback failed", "error", err)
+		tx.Cluster.Logger.Debug("rollback failed", "error", err)
 	}
 	tx.Catalog.RolledBack(ctx)
 	tx.KV, tx.Catalog = nil, nil
@@ -285,7 +296,7 @@ func (tx *Transaction) End() {
 	}
 	tx.State, tx.KV, tx.Catalog = Idle, nil, nil
 	tx.Scope.Attach(nil)
-	tx.Statements, tx.LargeObjects, tx.atEnd, tx.Unreplayable = 0, nil, nil, false
+	tx.Statements, tx.LargeObjects, tx.atEnd = 0, nil, nil
 	tx.Activity.TimeTransaction(false)
 }
 
@@ -319,9 +330,7 @@ func (tx *Transaction) IdleState() activity.IdleState {
 // still open, it is restarted and not replaced, because the locks of the failed attempt help the next one to succeed.
 func (tx *Transaction) Restart(state State, modes Modes) {
 	tx.State, tx.Modes, tx.Retried = state, modes, true
-	tx.EndTransactionID(0)
 	tx.beginAttempt()
-	tx.Activity.XID.Store(0)
 	tx.RenewTimes()
 	if tx.KV != nil {
 		tx.Catalog.RolledBack(context.Background())
@@ -400,7 +409,8 @@ func (tx *Transaction) OpenSchema(ctx context.Context) error {
 }
 
 // BeginStatement begins a statement, and the transaction if necessary. At READ COMMITTED the statement gets a new
-// snapshot of both the data and the schema. Open portals keep their own read views.
+// snapshot of both the data and the schema. Open portals keep their own read views. It returns the errors of
+// OpenSchema.
 func (tx *Transaction) BeginStatement(ctx context.Context) error {
 	if err := tx.OpenSchema(ctx); err != nil {
 		return err

@@ -45,7 +45,8 @@ type Copier struct {
 	DDL      *ddl.Changer
 }
 
-// Run runs COPY.
+// Run runs COPY. It returns error 0A000 for a file or a program, class 22 for bad data, and the errors of the statement
+// that it stands for.
 func (cp *Copier) Run(ctx context.Context, n *parser.Copy, p *statement.Prepared) (client.CommandTag, error) {
 	tag := client.CommandTag{Name: "COPY", Counted: true}
 	switch {
@@ -170,7 +171,8 @@ func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 // Insert inserts the rows of a COPY FROM with the given text, and returns their number.
-// If authorized is set, a superuser has asked for the rows, and neither privileges nor policies apply to the table.
+// If authorized is set, a superuser has asked for the rows, and neither privileges nor policies apply to the table. It
+// returns the errors of INSERT and of the source, with the line in their context.
 func (cp *Copier) Insert(
 	ctx context.Context, n *parser.Copy, text string, authorized bool, open copyio.OpenSource,
 ) (int64, error) {
@@ -330,7 +332,8 @@ func (cp *Copier) copyTo(
 	return cp.send(ctx, q, columns, names, format, meter)
 }
 
-// OpenQuery starts the plan of a COPY TO or an export.
+// OpenQuery starts the plan of a COPY TO or an export. It returns error 25006 if the plan writes in a read-only
+// transaction, and the errors of the query.
 func (cp *Copier) OpenQuery(ctx context.Context, p *plan.Plan) (*exec.Query, error) {
 	if err := cp.Tx.BeginStatement(ctx); err != nil {
 		return nil, err

@@ -36,7 +36,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Run runs a schema change and returns its command tag.
+// Run runs a schema change and returns its command tag. It returns error 25006 in a read-only transaction, 25001 if the
+// statement needs a transaction of its own, 55006 if the session is using an affected table, and the errors of package
+// schemachange.
 func (ch *Changer) Run(ctx context.Context, p *statement.Prepared) (string, error) {
 	n := p.Statement.AST
 	ch.hideConnectionString(p)

@@ -78,7 +78,7 @@ func (ch *Changer) fillNewTable(ctx context.Context, n parser.Node) (int64, erro
 	return affected, err
 }
 
-// SealedQuery is internalQuery for a statement that the server has composed.
+// SealedQuery is internalQuery for a statement that the server has composed. It returns the errors of that statement.
 func (ch *Changer) SealedQuery(ctx context.Context, n parser.Node) ([][]types.Datum, int64, error) {
 	defer ch.Scope.SetSeal(scope.InternalSeal)()
 	return ch.internalQuery(ctx, n, &planning.Source{})
@@ -116,7 +116,8 @@ func (ch *Changer) CommitTemporary(ctx context.Context) error {
 	return ch.SchemaEnv().EndTemporary(ctx)
 }
 
-// DiscardTemporary runs DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
+// DiscardTemporary runs DISCARD TEMP. Like DROP TABLE, it is undone by a rollback. It returns error 55006 if the
+// session is using a temporary table.
 func (ch *Changer) DiscardTemporary(ctx context.Context) error {
 	if ch.Scope.TemporarySchema == "" {
 		return nil
