@@ -46,6 +46,33 @@ func (b *builder) forMembers() builder {
 	return c
 }
 
+// freeMemberBytes is the size of the largest operators for one member that are not charged.
+const freeMemberBytes = 64 << 10
+
+// buildMember builds the operators of one member, and finds the positions of some columns in their output. The caller
+// must clear the charge when it drops them.
+func (b *builder) buildMember(
+	ctx context.Context, root plan.Node, columns []plan.ColumnID,
+) (_ Operator, positions []int, _ *buildCharge, _ error) {
+	b.charge = newBuildCharge(ctx, b.rt.env.Types.Budget, freeMemberBytes)
+	b.rt.footprint.defaults.Store(0)
+	op, s, err := b.build(root)
+	if err == nil {
+		positions, err = s.positions(columns)
+	}
+	if err != nil {
+		b.charge.Clear()
+		return nil, nil, nil, err
+	}
+	return op, positions, b.charge, nil
+}
+
+// keepsMember reports whether the operators of one of several members are kept for later executions when they are
+// closed. Those that have been charged for never are.
+func keepsMember(charge *buildCharge, rows, members int) bool {
+	return !charge.isLarge() && rows <= maxKeptRows && members <= maxKeptMembers
+}
+
 // appendScan executes plan.Append. It locks all members that remain after pruning when it is opened, but plans and
 // opens each one only when its turn comes.
 type appendScan struct {
@@ -63,14 +90,10 @@ type appendScan struct {
 // scanMember reads one member of an appendScan.
 type scanMember struct {
 	mergeInput
-	table *catalog.Table
-	rows  int // since Open
-	// charge pays for the operators of a large member, which is not kept after it has been closed.
+	table  *catalog.Table
+	rows   int // since Open
 	charge *buildCharge
 }
-
-// freeMemberBytes is the size of the largest operators for one member that are not charged.
-const freeMemberBytes = 64 << 10
 
 func (b *builder) append(n *plan.Append) (Operator, schema, error) {
 	s, _ := tableSchema(n.Table, n.Columns)
@@ -178,26 +201,18 @@ func (a *appendScan) compile(ctx context.Context, t *catalog.Table) (*scanMember
 		}
 		root, b.plan, b.stats = p.Root, p, nil
 	}
-	b.charge = newBuildCharge(ctx, b.rt.env.Types.Budget, freeMemberBytes)
-	b.rt.footprint.defaults.Store(0)
-	m := &scanMember{table: t, charge: b.charge}
-	op, s, err := b.build(root)
-	if err == nil {
-		m.Operator = op
-		m.positions, err = s.positions(a.node.Output())
-	}
+	op, positions, charge, err := b.buildMember(ctx, root, a.node.Output())
 	if err != nil {
-		m.charge.Clear()
 		return nil, err
 	}
-	return m, nil
+	return &scanMember{mergeInput: mergeInput{Operator: op, positions: positions}, table: t, charge: charge}, nil
 }
 
 // closeLast closes the last of the open members.
 func (a *appendScan) closeLast() error {
 	m := a.open.Pop().(*scanMember)
 	m.batch = nil
-	if m.charge.isLarge() || m.rows > maxKeptRows || len(a.members) > maxKeptMembers {
+	if !keepsMember(m.charge, m.rows, len(a.members)) {
 		delete(a.members, m.table.ID)
 		defer a.forget(m)
 	}

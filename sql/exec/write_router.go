@@ -80,8 +80,7 @@ type writeMember struct {
 	singly bool
 	open   bool
 	rows   int // since Open
-	// isLarge is set if the operators are charged, and are therefore not kept for the next execution.
-	isLarge bool
+	charge *buildCharge
 }
 
 // feed is the leaf of a member's plan.
@@ -331,17 +330,8 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 	}
 	m, b := &writeMember{router: r, id: id, relock: relock}, r.builder
 	b.plan, b.stats, b.member, b.triggers = p, nil, m, false
-	b.charge = newBuildCharge(ctx, nil, freeMemberBytes)
-	var s schema
-	if m.Operator, s, err = b.build(p.Root); err != nil {
+	if m.Operator, m.positions, m.charge, err = b.buildMember(ctx, p.Root, r.columns); err != nil {
 		return nil, err
-	}
-	// All members stay open until the statement ends.
-	m.isLarge = b.charge.isLarge()
-	if m.isLarge {
-		if err := r.rt.memory.grow(b.charge.Used()); err != nil {
-			return nil, err
-		}
 	}
 	r.rt.rowByRow = r.rt.rowByRow || b.effects.ordered
 	if (b.triggers || p.CallsVolatileRoutines || r.builder.plan.CallsVolatileRoutines) && !id.moved &&
@@ -351,8 +341,7 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 		}
 		r.rt.trackedMembers[id.table] = true
 	}
-	m.positions, err = s.positions(r.columns)
-	return m, err
+	return m, nil
 }
 
 // finish makes the members send their pending writes. Statements whose keys are in the same order should not deadlock,
@@ -378,8 +367,10 @@ func (r *router) Close() error {
 	err := r.Operator.Close()
 	for _, m := range r.opened {
 		err = cmp.Or(err, m.Close())
-		if m.open = false; m.isLarge || m.rows > maxKeptRows || len(r.members) > maxKeptMembers {
+		m.open = false
+		if !keepsMember(m.charge, m.rows, len(r.members)) {
 			delete(r.members, m.id)
+			m.charge.Clear()
 		}
 	}
 	if len(r.opened) > 0 {
