@@ -6,8 +6,6 @@
 package planner
 
 import (
-	"cmp"
-
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -106,7 +104,7 @@ func optimize(c *bind.Context, b bind.Binder, logical plan.Logical) (*plan.Plan,
 
 func optionsOf(c *bind.Context) opt.Options {
 	return opt.Options{
-		Resolver: c.Resolver, Unlocked: cmp.Or[catalog.IDResolver](c.Unlocked, c.Resolver),
+		Resolver: c.Resolver, Unlocked: c.WithoutLocks(),
 		PlanMembers: c.PlanMembers, Disabled: c.Disabled,
 		Values: c.Values, Hints: c.Hints,
 	}

@@ -34,8 +34,8 @@ type Locker struct {
 	grants  int
 	// provisional is the value of SetProvisional.
 	provisional bool
-	// timers end reservations.
-	timers []lapseTimer
+	// lapses lists those of all entries.
+	lapses []*lapse
 
 	// fenced has the relations with the transaction's Fence, and the versions that carry it. owner identifies the
 	// transaction in that fence, or is 0. unpin is set while fenced is not empty.
@@ -60,8 +60,8 @@ type entry struct {
 	upgrade Mode
 	// reserved is the mode in modes that EndReservations releases, or 0.
 	reserved Mode
-	// lapse is set for a reservation with a time limit. It ends the reservation, or waits until another call has.
-	lapse func()
+	// lapse is set for a reservation with a time limit.
+	lapse *lapse
 
 	// hasKeys is set if the transaction may have locks on the relation's keys. transferred is the strongest weak mode
 	// for which it has them, and outdated is the strength of its lock on "outdated".
@@ -140,8 +140,8 @@ func (l *Locker) copyEntries() []entry {
 // FencesCommitted or RemoveFences is called.
 func (l *Locker) End() {
 	l.manager.remove(l)
-	for _, t := range l.timers {
-		t.stop()
+	for _, p := range l.lapses {
+		p.cancel()
 	}
 }
 

@@ -46,34 +46,37 @@ func (l *Locker) EndReservations(delay time.Duration) {
 	}
 }
 
-// lapseTimer ends a reservation once.
-type lapseTimer struct {
-	timer *time.Timer
-	once  *sync.Once
+// lapse is the end of a reservation with a time limit.
+type lapse struct {
+	request Request
+	once    sync.Once
+	timers  []*time.Timer
 }
 
-// stop keeps the lapse from beginning, or waits for it.
-func (t lapseTimer) stop() {
-	t.timer.Stop()
-	t.once.Do(func() {})
+// cancel keeps the lapse from beginning, or waits for it.
+func (p *lapse) cancel() {
+	for _, t := range p.timers {
+		t.Stop()
+	}
+	p.once.Do(func() {})
 }
 
 // lapseAt ends a reservation at a deadline, or at an earlier one that it has already.
 func (l *Locker) lapseAt(r Request, deadline time.Time) {
-	release := l.copyEntry(r.ID).lapse
-	if release == nil {
-		release = func() { l.releaseOnlyStrongLock(r) }
+	p := l.copyEntry(r.ID).lapse
+	if p == nil {
+		p = &lapse{request: r}
+		l.update(r.ID, func(e *entry) { e.lapse = p })
+		l.lapses = append(l.lapses, p)
 	}
-	once := new(sync.Once)
-	lapse := func() { once.Do(release) }
-	l.update(r.ID, func(e *entry) { e.lapse = lapse })
-	l.timers = append(l.timers, lapseTimer{time.AfterFunc(time.Until(deadline), lapse), once})
+	p.timers = append(p.timers, time.AfterFunc(time.Until(deadline), func() { l.lapseNow(r.ID) }))
 }
 
-// lapseNow ends a relation's reservation if it has a time limit.
+// lapseNow ends a relation's reservation if it has a time limit, or waits until another call has. It is safe for
+// concurrent use.
 func (l *Locker) lapseNow(id ID) {
-	if lapse := l.copyEntry(id).lapse; lapse != nil {
-		lapse()
+	if p := l.copyEntry(id).lapse; p != nil {
+		p.once.Do(func() { l.releaseOnlyStrongLock(p.request) })
 	}
 }
 

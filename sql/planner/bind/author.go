@@ -81,7 +81,7 @@ func (b *binder) ownerOfExpressions(t *catalog.Table) string {
 	owner := t.Owner
 	if b.job != nil {
 		x := b.job.Transaction()
-		authors, err := x.AuthorsOf(b.ctx, b.c.unlocked(), t)
+		authors, err := x.AuthorsOf(b.ctx, b.c.WithoutLocks(), t)
 		b.Check(err)
 		for _, a := range authors {
 			owner = b.lessTrusted(owner, x.RoleOf(a))

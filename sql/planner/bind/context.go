@@ -112,8 +112,8 @@ type UnlockedResolver interface {
 	Index(ctx context.Context, name catalog.Name) (*catalog.Table, *catalog.Index, error)
 }
 
-// unlocked returns the resolver for lookups that need no lock.
-func (c *Context) unlocked() UnlockedResolver {
+// WithoutLocks returns the resolver for lookups that need no lock.
+func (c *Context) WithoutLocks() UnlockedResolver {
 	if c.Unlocked != nil {
 		return c.Unlocked
 	}

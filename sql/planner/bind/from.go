@@ -260,7 +260,7 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 		return nil, b.positioned(err, n.Position)
 	}
 	if found == nil || !b.c.Seal.AllowsQuery(found) {
-		if _, index, err := b.c.unlocked().Index(b.ctx, name); err == nil && index != nil {
+		if _, index, err := b.c.WithoutLocks().Index(b.ctx, name); err == nil && index != nil {
 			return nil, b.fail(n.Position, pgerror.WrongObjectType, "cannot open relation %q", n.Name).
 				WithDetail("This operation is not supported for indexes.")
 		}

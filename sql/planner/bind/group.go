@@ -442,12 +442,16 @@ func withOperand(s, key, column plan.Scalar) plan.Scalar {
 	}
 	switch x := s.(type) {
 	case *plan.And:
-		if k, ok := key.(*plan.And); ok && splice(x.Arguments, k.Arguments) != nil {
-			return &plan.And{Arguments: splice(x.Arguments, k.Arguments)}
+		if k, ok := key.(*plan.And); ok {
+			if spliced := splice(x.Arguments, k.Arguments); spliced != nil {
+				return &plan.And{Arguments: spliced}
+			}
 		}
 	case *plan.Or:
-		if k, ok := key.(*plan.Or); ok && splice(x.Arguments, k.Arguments) != nil {
-			return &plan.Or{Arguments: splice(x.Arguments, k.Arguments)}
+		if k, ok := key.(*plan.Or); ok {
+			if spliced := splice(x.Arguments, k.Arguments); spliced != nil {
+				return &plan.Or{Arguments: spliced}
+			}
 		}
 	}
 	return nil

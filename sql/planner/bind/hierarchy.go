@@ -321,7 +321,7 @@ func (b *binder) changesPartitionKey(n *plan.Update) (bool, error) {
 	if !n.Table.IsPartition() || n.Table.Hierarchy != nil {
 		return false, nil
 	}
-	ancestors, err := catalog.Ancestors(b.ctx, b.c.unlocked(), n.Table)
+	ancestors, err := catalog.Ancestors(b.ctx, b.c.WithoutLocks(), n.Table)
 	return slices.ContainsFunc(ancestors, func(t *catalog.Table) bool {
 		return t.Partitioning.MayChange || slices.ContainsFunc(t.VisibleColumns(), func(c *catalog.Column) bool {
 			return t.UsesColumn(t.PartitionKey(), c.ID) && n.Assigns(n.Table.ColumnLike(t, c.ID))

@@ -318,7 +318,7 @@ func (b *binder) forgetSource(id plan.ColumnID) {
 // states. It returns nil if the query has no aggregation.
 func (b *binder) storedAggregates(view *catalog.Table, name string) (*query, error) {
 	first := len(b.Metadata)
-	v, err := b.bindIncremental(view, b.c.unlocked(), AllRows)
+	v, err := b.bindIncremental(view, b.c.WithoutLocks(), AllRows)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ func (b *binder) supertypes(t *types.T) (oids []types.OID) {
 		return nil
 	}
 	// A failed lookup only hides the cast, so that the statement fails anyway.
-	resolver := b.c.unlocked()
+	resolver := b.c.WithoutLocks()
 	table, err := resolver.TableByID(b.ctx, catalog.RelationOfRowType(t.OID))
 	if err != nil {
 		return nil

@@ -42,9 +42,11 @@ const maxClass = 16
 func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.Scalar) {
 	var classes equalColumns
 	var pairs []*plan.Equality
-	for _, c := range all {
+	parsed := make([]*plan.Equality, len(all)) // nil for the other conditions
+	for i, c := range all {
 		delete(o.closedClass, c)
-		if e := plan.ParseEquality(c); e != nil && e.Right != nil && e.Left.ID != e.Right.ID {
+		parsed[i] = plan.ParseEquality(c)
+		if e := parsed[i]; e != nil && e.Right != nil && e.Left.ID != e.Right.ID {
 			classes.unite(e.Left.ID, e.Right.ID)
 			pairs = append(pairs, e)
 		}
@@ -54,8 +56,8 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 	}
 	constants := map[plan.ColumnID]*plan.Equality{} // indexed by class
 	fixed := plan.ColumnSet{}
-	for _, c := range all {
-		if e := plan.ParseEquality(c); e != nil && e.Right == nil {
+	for _, e := range parsed {
+		if e != nil && e.Right == nil {
 			if class := classes.find(e.Left.ID); constants[class] == nil {
 				constants[class] = e
 			}
@@ -111,8 +113,8 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 		}
 	}
 	var given []plan.Scalar
-	for _, c := range all {
-		if e := plan.ParseEquality(c); e != nil && e.Right != nil && fixed.Has(e.Left.ID) && fixed.Has(e.Right.ID) {
+	for i, c := range all {
+		if e := parsed[i]; e != nil && e.Right != nil && fixed.Has(e.Left.ID) && fixed.Has(e.Right.ID) {
 			implied = append(implied, c)
 		} else {
 			given = append(given, c)
