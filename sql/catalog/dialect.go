@@ -32,12 +32,6 @@ func (t *Table) SetDefaultCollation(name string) {
 	}
 }
 
-// DialectSetting is the run-time parameter that chooses one of Dialects.
-const DialectSetting = "dialect"
-
-// Dialects lists the SQL dialects that a session can use. The first is the default.
-var Dialects = []string{"postgres", "mysql"}
-
 // UnresolvedForeignKey is a foreign key whose referenced table does not exist, which MySQL allows while
 // foreign_key_checks is 0. It becomes a ForeignKey when that table is created.
 type UnresolvedForeignKey struct {

@@ -8,15 +8,16 @@
 //
 //   - bind.Dialect, about the meaning of values, which package mysqlbind answers;
 //   - schemachange.Dialect, about the definitions of columns, which ddl.go answers;
-//   - dialect.Dialect, about a session's variables and transactions, which session.go answers.
+//   - dialect.Hooks, about a session's variables and transactions, which package mysqlsession answers.
 //
 // Package mysqlcatalog has the results of SHOW. docs/reference/mysql.md describes the dialect, and its tests are in
 // test/sql/mysql.
 package mysql
 
 import (
+	"github.com/cairndb/cairn/sql/host"
 	"github.com/cairndb/cairn/sql/mysql/mysqlbind"
-	_ "github.com/cairndb/cairn/sql/mysql/mysqlsession"
+	"github.com/cairndb/cairn/sql/mysql/mysqlsession"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
 )
@@ -24,4 +25,5 @@ import (
 func init() {
 	bind.RegisterDialect(mysqlbind.Dialect{})
 	schemachange.RegisterDialect(ddl{})
+	host.RegisterDialect(mysqlsession.Open)
 }

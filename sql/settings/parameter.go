@@ -132,10 +132,10 @@ func init() {
 		Context: "user", Kind: "integer", minimum: "16", maximum: "1024", Hidden: true,
 	})
 	sorted = append(sorted, &Parameter{
-		Name: catalog.DialectSetting, Default: catalog.Dialects[0],
+		Name: "dialect", Default: "postgres",
 		Category:    "Client Connection Defaults / Statement Behavior",
 		Description: "Sets the SQL dialect in which statements are parsed.", Context: "user", Kind: "enum",
-		choices: catalog.Dialects, Hidden: true,
+		choices: []string{"postgres", "mysql"}, Hidden: true,
 	})
 	sorted = append(sorted, &Parameter{
 		Name: "admission_control", Default: "on", Category: "Client Connection Defaults / Statement Behavior",

@@ -182,7 +182,7 @@ func installHooks() {
 	})
 	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })
-	apply(catalog.DialectSetting, func(v *Values, value string) { v.MySQL = value == "mysql" })
+	apply("dialect", func(v *Values, value string) { v.MySQL = value == "mysql" })
 	apply("standard_conforming_strings", func(v *Values, value string) { v.BackslashEscapes = value == "off" })
 	apply("bytea_output", func(v *Values, value string) { v.ByteaEscape = value == "escape" })
 	apply("extra_float_digits", func(v *Values, value string) {

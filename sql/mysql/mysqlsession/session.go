@@ -231,12 +231,11 @@ func (m *session) runUse(ctx context.Context, n *parser.Use) error {
 	return nil
 }
 
-func init() {
-	host.RegisterDialect(func(parts host.DialectParts) dialect.Hooks {
-		m := &session{DialectParts: parts}
-		m.notInserted, parts.Types.Warn = m.inserts.notInserted, m.diagnostics.warn
-		return m
-	})
+// Open returns the dialect's part of a new session.
+func Open(parts host.DialectParts) dialect.Hooks {
+	m := &session{DialectParts: parts}
+	m.notInserted, parts.Types.Warn = m.inserts.notInserted, m.diagnostics.warn
+	return m
 }
 
 var _ mysqltypes.Session = (*session)(nil)
