@@ -83,8 +83,8 @@ type Choice struct {
 	Finish func(plan.Scalar) (plan.Scalar, error)
 }
 
-// Rules lists the ways in which the structure of a statement depends on its dialect. The zero value gives PostgreSQL's
-// behavior.
+// Rules lists the ways in which the structure of a statement depends on its dialect. None of the Booleans is set
+// for PostgreSQL.
 type Rules struct {
 	// LiteralTargets passes the select list through Coercions.Literal.
 	LiteralTargets bool
@@ -94,7 +94,7 @@ type Rules struct {
 	UngroupedHaving bool
 	// LooseGrouping accepts any column that is functionally dependent on the grouped or DISTINCT columns.
 	LooseGrouping bool
-	// AnyValue names the aggregate that is applied to such a column.
+	// AnyValue names the aggregate that is applied to an ungrouped column that can vary within its group.
 	AnyValue string
 	// OwnSortKeys makes ORDER BY use Coercions.MemberNumber.
 	OwnSortKeys bool
@@ -137,7 +137,7 @@ func (b *binder) coercions() Coercions {
 	return b.loose
 }
 
-var postgresRules Rules
+var postgresRules = Rules{AnyValue: "any_value"}
 
 func rulesOf(inDialect bool) *Rules {
 	if inDialect {
