@@ -269,7 +269,8 @@ func TestScrubIsPacedAndResumes(t *testing.T) {
 		var before, after raftstore.ScrubStatus
 		r.awaitScrub(m, "is in the middle of a pass", func(s raftstore.ScrubStatus) bool {
 			before = s
-			return s.Begun > s.Finished && s.DoneBytes > 1<<20
+			// The log comes first. A restart may compact its SSTables into new ones, which would be read again.
+			return s.Begun > s.Finished && s.Verified.Database == "state"
 		})
 		m.Kill()
 		r.must(r.start(m))
@@ -277,7 +278,7 @@ func TestScrubIsPacedAndResumes(t *testing.T) {
 			after = s
 			return s.Finished == before.Begun
 		})
-		if after.ReadBytes == 0 || after.ReadBytes > before.TotalBytes-before.DoneBytes/2 {
+		if after.ReadBytes == 0 || after.ReadBytes > before.TotalBytes-before.DoneBytes+512<<10 {
 			r.t.Errorf("the scrub went from %+v to %+v", before, after)
 		}
 	})
