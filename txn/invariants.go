@@ -53,7 +53,7 @@ func (b *Batch) assertOptions(kinds requestKinds) {
 		invariants.Violated("the deferred checks %v are not in ascending order", b.DeferredChecks)
 	}
 	for _, i := range b.DeferredChecks {
-		if q := &b.Requests[i]; q.Kind != kvpb.ConditionalPut || q.Expected != nil {
+		if q := &b.Requests[i]; q.Kind == kvpb.Increment || q.Expected != nil {
 			invariants.Violated("the check of %x is deferred, but the request is no insertion", q.Key)
 		}
 	}

@@ -63,7 +63,8 @@ type Batch struct {
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
 	GetBytes int64
 	// DeferredChecks lists, in ascending order, the indexes of ConditionalPuts that expect no value and need not be
-	// checked yet. If such a key exists, a later Send or Commit fails with a *kvpb.TransactionRetryError.
+	// checked yet. If such a key exists, a later Send or Commit fails with a *kvpb.TransactionRetryError. The index
+	// of a Put has no effect.
 	DeferredChecks []int
 	// NoReusedKeys fails the insertion that reused_keys.go describes, instead of the later reads of its table.
 	NoReusedKeys bool
