@@ -194,7 +194,7 @@ func decodeInterval(env Settings, text string, rangeFields int32) (Interval, err
 	seen := make(map[intervalUnit]bool)
 	ago := false
 	negative := env.IntervalStyle == SQLStandardIntervals && leadingMinusOnly(fields)
-	claim := func(u intervalUnit) error {
+	markSeen := func(u intervalUnit) error {
 		if seen[u] {
 			return errBadFormat
 		}
@@ -236,13 +236,13 @@ func decodeInterval(env Settings, text string, rangeFields int32) (Interval, err
 			if err != nil {
 				return Interval{}, err
 			}
-			if err := claim(u); err != nil {
+			if err := markSeen(u); err != nil {
 				return Interval{}, err
 			}
 			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
 				// Seconds with a fraction, as in '1.5 seconds', also count as giving the milliseconds and microseconds,
 				// so those units may not appear separately.
-				if err := cmp.Or(claim(millisecondUnit), claim(microsecondUnit)); err != nil {
+				if err := cmp.Or(markSeen(millisecondUnit), markSeen(microsecondUnit)); err != nil {
 					return Interval{}, err
 				}
 			}

@@ -29,7 +29,7 @@ type datetimeDecoder struct {
 	onlyTime, daylightZone bool
 }
 
-func (d *datetimeDecoder) claim(parts uint32) error {
+func (d *datetimeDecoder) markSeen(parts uint32) error {
 	if d.have&parts != 0 {
 		return errBadFormat
 	}
@@ -64,7 +64,7 @@ func (d *datetimeDecoder) field(f datetimeField, i int, fields []datetimeField) 
 			return errBadFormat
 		}
 		d.timeMark = false
-		if err := d.claim(haveTime); err != nil {
+		if err := d.markSeen(haveTime); err != nil {
 			return err
 		}
 		return d.setClock(f.text)
@@ -85,7 +85,7 @@ func (d *datetimeDecoder) setClock(text string) (err error) {
 }
 
 func (d *datetimeDecoder) zoneField(text string) error {
-	if err := d.claim(haveZone); err != nil {
+	if err := d.markSeen(haveZone); err != nil {
 		return err
 	}
 	if strings.ContainsAny(text[1:], "-.") {
@@ -134,7 +134,7 @@ func (d *datetimeDecoder) dateField(text string, first bool) error {
 }
 
 func (d *datetimeDecoder) zoneName(name string) error {
-	if err := d.claim(haveZone); err != nil {
+	if err := d.markSeen(haveZone); err != nil {
 		return err
 	}
 	location, err := LoadLocation(name)
@@ -172,7 +172,7 @@ func (d *datetimeDecoder) date(text string) error {
 		if !ok || w.kind != monthWord {
 			return errBadFormat
 		}
-		if err := d.claim(haveMonth); err != nil {
+		if err := d.markSeen(haveMonth); err != nil {
 			return err
 		}
 		d.month, d.textMonth = w.value, true
@@ -197,7 +197,7 @@ func (d *datetimeDecoder) number(text string) error {
 	order := d.env.DateOrder
 	if len(text) == 3 && d.have&haveDate == haveYear && v >= 1 && v <= 366 {
 		d.dayOfYear = v
-		return d.claim(haveDayOfYear | haveMonth | haveDay)
+		return d.markSeen(haveDayOfYear | haveMonth | haveDay)
 	}
 	part := haveDay
 	switch d.have & haveDate {
@@ -219,7 +219,7 @@ func (d *datetimeDecoder) number(text string) error {
 		// the day.
 		if d.textMonth && len(text) >= 3 && d.twoDigitYear {
 			d.day, d.year, d.twoDigitYear = d.year, v, false
-			return d.claim(haveDay)
+			return d.markSeen(haveDay)
 		}
 	case haveMonth | haveDay:
 		part = haveYear
@@ -236,7 +236,7 @@ func (d *datetimeDecoder) number(text string) error {
 	case haveDay:
 		d.day = v
 	}
-	return d.claim(part)
+	return d.markSeen(part)
 }
 
 // digits decodes a date or time without punctuation, such as 19990108 or 040506.789.
@@ -262,7 +262,7 @@ func (d *datetimeDecoder) digits(text string) error {
 			return err
 		}
 		d.twoDigitYear = n-4 == 2
-		return d.claim(haveDate)
+		return d.markSeen(haveDate)
 	}
 	if d.have&haveTime != 0 || len(text) != 6 && len(text) != 4 {
 		return errBadFormat
@@ -282,7 +282,7 @@ func (d *datetimeDecoder) digits(text string) error {
 	if err != nil {
 		return err
 	}
-	return d.claim(haveTime)
+	return d.markSeen(haveTime)
 }
 
 func (d *datetimeDecoder) setJulian(whole, fraction string) error {
@@ -290,7 +290,7 @@ func (d *datetimeDecoder) setJulian(whole, fraction string) error {
 	if err != nil {
 		return err
 	}
-	if err := d.claim(haveDate); err != nil {
+	if err := d.markSeen(haveDate); err != nil {
 		return err
 	}
 	d.julianDays, d.hasJulian = int64(v)+MinDate, 1
@@ -299,7 +299,7 @@ func (d *datetimeDecoder) setJulian(whole, fraction string) error {
 		if err != nil {
 			return err
 		}
-		if err := d.claim(haveTime); err != nil {
+		if err := d.markSeen(haveTime); err != nil {
 			return err
 		}
 		micros *= 86400
@@ -340,7 +340,7 @@ func (d *datetimeDecoder) word(text string) error {
 	w, ok := datetimeWords[text]
 	if !ok {
 		if offset, ok := zoneAbbreviation(text); ok {
-			if err := d.claim(haveZone); err != nil {
+			if err := d.markSeen(haveZone); err != nil {
 				return err
 			}
 			d.offset, d.location = offset, abbreviationHistory(text)
@@ -363,15 +363,15 @@ func (d *datetimeDecoder) word(text string) error {
 			d.have &^= haveMonth
 		}
 		d.month, d.textMonth = w.value, true
-		return d.claim(haveMonth)
+		return d.markSeen(haveMonth)
 	case weekdayWord:
-		return d.claim(haveWeekday)
+		return d.markSeen(haveWeekday)
 	case meridianWord:
 		d.afternoon = w.value
-		return d.claim(haveMeridian)
+		return d.markSeen(haveMeridian)
 	case eraWord:
 		d.bc = w.value == 1
-		return d.claim(haveBC)
+		return d.markSeen(haveBC)
 	case timeMarkWord:
 		if d.have&haveDate != haveDate && !d.onlyTime || d.timeMark {
 			return errBadFormat
@@ -404,7 +404,7 @@ func (d *datetimeDecoder) setSpecial(moment int) error {
 		d.hour, d.minute, d.second, d.micros = int(micros/3600e6), int(micros/60e6%60), int(micros/1e6%60), micros%1e6
 		d.year, d.month, d.day = DateOf(days)
 		d.offset = OffsetAt(location, now)
-		return d.claim(haveDate | haveTime | haveZone)
+		return d.markSeen(haveDate | haveTime | haveZone)
 	case specialToday, specialTomorrow, specialYesterday:
 		if moment == specialTomorrow {
 			days++
@@ -412,13 +412,13 @@ func (d *datetimeDecoder) setSpecial(moment int) error {
 			days--
 		}
 		d.year, d.month, d.day = DateOf(days)
-		return d.claim(haveDate)
+		return d.markSeen(haveDate)
 	case specialAllballs:
 		d.hour, d.minute, d.second, d.micros, d.offset = 0, 0, 0, 0, 0
-		return d.claim(haveTime | haveZone)
+		return d.markSeen(haveTime | haveZone)
 	}
 	d.special = moment
-	return d.claim(haveDate | haveTime | haveZone)
+	return d.markSeen(haveDate | haveTime | haveZone)
 }
 
 // finish validates and normalizes the decoded parts.
