@@ -9,7 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/types/ascii"
 	"github.com/cairndb/cairn/sql/types/json"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
+
 
 // FuzzParseBinary checks that any binary input is either rejected or can be printed, compared and sent back.
 func FuzzParseBinary(f *testing.F) {
@@ -112,7 +114,7 @@ func FuzzJSONParts(f *testing.F) {
 		}
 		// The input function writes the normal form without a tree.
 		want, wantErr := v.AppendJSONB(nil)
-		if got, err := json.Normalize(nil, text); err == nil && (wantErr != nil || got != string(want)) {
+		if got, err := json.Normalize(limit.None, text); err == nil && (wantErr != nil || got != string(want)) {
 			t.Errorf("%s is read as %s, want %s: %v", text, got, want, wantErr)
 		}
 		check := func(step, want string) {
