@@ -52,6 +52,7 @@ import (
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/gateway/backstop"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
 )
@@ -566,6 +567,9 @@ func (n *Node) startServices(ctx context.Context) error {
 			return nil
 		}
 		if _, refused := errors.AsType[*HintError](err); refused {
+			return err
+		}
+		if pgerror.Code(err) == pgerror.FeatureNotSupported { // The catalog needs what this build lacks.
 			return err
 		}
 		if ctx.Err() != nil {
