@@ -1,5 +1,6 @@
 // Package settings defines the run-time parameters of a session, which PostgreSQL calls GUCs: their names, defaults and
-// valid values, and their parsed form. Package sql keeps each session's values and implements SET, RESET and SHOW.
+// valid values, and their parsed form. Package scope keeps each session's values, and package parameter implements SET,
+// RESET and SHOW.
 //
 // A value goes through three steps:
 //

@@ -32,30 +32,30 @@ type Locks struct {
 	bytes int64 // the memory charged for held and recent
 	// recent lists the acquisitions of the current transaction in the order of their serial numbers, except those of a
 	// transaction-level lock that it already had.
-	recent []advisoryHold
+	recent []acquisition
 	serial int64 // the serial number of the latest acquisition
 
 	// mu guards changes of the following fields, and reads by other goroutines than the session's.
 	mu         sync.Mutex
 	kvLocks    *txn.SessionLocks // nil before the first lock
-	held       map[catalog.AdvisoryLock]advisoryCount
-	forSession int64 // the sum of advisoryCount.session
+	held       map[catalog.AdvisoryLock]counts
+	forSession int64 // the sum of counts.session
 }
 
-// advisoryCount counts the acquisitions of an advisory lock.
-type advisoryCount struct{ session, transaction int64 }
+// counts counts the acquisitions of an advisory lock.
+type counts struct{ session, transaction int64 }
 
-// advisoryHold is one acquisition of an advisory lock.
-type advisoryHold struct {
+// acquisition is one acquisition of an advisory lock.
+type acquisition struct {
 	lock        catalog.AdvisoryLock
 	transaction bool // released at the end of the transaction
 	serial      int64
 }
 
-// advisoryHoldBytes is the memory of an advisoryHold, with the spare capacity of its slice.
-const advisoryHoldBytes = 64
+// acquisitionBytes is the memory of an acquisition, with the spare capacity of its slice.
+const acquisitionBytes = 64
 
-func advisoryKey(l catalog.AdvisoryLock) []byte {
+func keyOf(l catalog.AdvisoryLock) []byte {
 	return keys.Advisory(uint32(l.Database), l.Form, l.Number)
 }
 
@@ -94,18 +94,18 @@ func (a *Locks) Acquire(
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}
-	if err := a.Account.Resize(&a.bytes, a.size()+advisoryLockBytes+advisoryHoldBytes); err != nil {
+	if err := a.Account.Resize(&a.bytes, a.size()+lockBytes+acquisitionBytes); err != nil {
 		return false, err
 	}
 	if a.kvLocks == nil {
 		a.mu.Lock()
 		a.kvLocks = a.DB.NewSessionLocks(func() { _ = a.explainLoss(nil) })
-		a.held = map[catalog.AdvisoryLock]advisoryCount{}
+		a.held = map[catalog.AdvisoryLock]counts{}
 		a.mu.Unlock()
 	}
 	count, held := a.held[lock]
 	if !held {
-		err := a.kvLocks.Acquire(ctx, advisoryKey(lock), o)
+		err := a.kvLocks.Acquire(ctx, keyOf(lock), o)
 		if txn.IsLockLost(err) {
 			return false, a.explainLoss(err)
 		}
@@ -116,7 +116,7 @@ func (a *Locks) Acquire(
 	}
 	if !forTransaction || count.transaction == 0 {
 		a.serial++
-		a.recent = append(a.recent, advisoryHold{lock, forTransaction, a.serial})
+		a.recent = append(a.recent, acquisition{lock, forTransaction, a.serial})
 		a.add(ctx, lock, forTransaction, 1)
 	}
 	return !held, nil
@@ -154,7 +154,7 @@ func (a *Locks) HoldsAny() bool { return len(a.held) > 0 }
 
 // HoldsForTransaction reports whether the session holds a transaction-level lock.
 func (a *Locks) HoldsForTransaction() bool {
-	return slices.ContainsFunc(a.recent, func(h advisoryHold) bool { return h.transaction })
+	return slices.ContainsFunc(a.recent, func(h acquisition) bool { return h.transaction })
 }
 
 // Latest returns the serial number of the latest acquisition, for ReleaseSince.
@@ -171,7 +171,7 @@ func (a *Locks) Holder() kvpb.TxnID {
 }
 
 func (a *Locks) size() int64 {
-	return int64(len(a.held))*advisoryLockBytes + int64(len(a.recent))*advisoryHoldBytes
+	return int64(len(a.held))*lockBytes + int64(len(a.recent))*acquisitionBytes
 }
 
 // add changes the number of acquisitions of a lock, and releases it if none is left.
@@ -185,12 +185,12 @@ func (a *Locks) add(ctx context.Context, lock catalog.AdvisoryLock, transaction 
 		count.session, a.forSession = count.session+n, a.forSession+n
 	}
 	a.held[lock] = count
-	if count == (advisoryCount{}) {
+	if count == (counts{}) {
 		delete(a.held, lock)
 	}
 	a.mu.Unlock()
-	if count == (advisoryCount{}) {
-		a.kvLocks.Release(ctx, advisoryKey(lock), lock.Shared)
+	if count == (counts{}) {
+		a.kvLocks.Release(ctx, keyOf(lock), lock.Shared)
 		a.Account.Trim(&a.bytes, a.size())
 	}
 }
@@ -252,11 +252,11 @@ func (a *Locks) Describe() (holder kvpb.TxnID, locks []catalog.AdvisoryLock) {
 		}
 	}
 	slices.SortFunc(locks, func(x, y catalog.AdvisoryLock) int {
-		return cmp.Or(bytes.Compare(advisoryKey(x), advisoryKey(y)),
+		return cmp.Or(bytes.Compare(keyOf(x), keyOf(y)),
 			cmp.Compare(monitor.AdvisoryMode(x), monitor.AdvisoryMode(y)))
 	})
 	return a.kvLocks.Transaction(), locks
 }
 
-// advisoryLockBytes estimates the size of an advisory lock.
-const advisoryLockBytes = 1024
+// lockBytes estimates the size of an advisory lock.
+const lockBytes = 1024

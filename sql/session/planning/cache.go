@@ -52,7 +52,7 @@ type Cached struct {
 	statisticsEpoch atomic.Uint64
 	// Streams is set once a result of this plan has outgrown the connection's buffer, so that rows had to be sent
 	// before the statement ended. Later executions then remove clock uncertainty first instead of relying on a retry.
-	// See guardAgainstUncertainty.
+	// See attempt.Protect.
 	Streams atomic.Bool
 	// NeedsLiterals is set for an auto-parameterized plan if planning with the actual literals may give a better one.
 	NeedsLiterals bool

@@ -63,7 +63,7 @@ type Portal struct {
 
 	// Limited is set if the client fetches the rows in parts, with a row limit in Execute. optimistic is set if the
 	// statement runs without first removing clock uncertainty, and relies on a retry instead (see
-	// guardAgainstUncertainty).
+	// attempt.Protect).
 	Limited, optimistic bool
 
 	Observed observer.Call

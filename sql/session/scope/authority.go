@@ -27,17 +27,17 @@ type Authority struct {
 	// Borrowed is set in a historical transaction below a SECURITY DEFINER routine whose caller lacks the privileges of
 	// its owner.
 	Borrowed bool
-	// Sponsored is set in a job if RestrictedTo is a superuser, for whom catalog.JobRole acts. See job_rights.go.
+	// Sponsored is set in a job if RestrictedTo is a superuser, for whom catalog.JobRole acts. See package privilege.
 	Sponsored bool
 	// InBuiltInDefiner is set while the rights of acting come from a SECURITY DEFINER routine of a built-in extension.
 	InBuiltInDefiner bool
-	// Steered is set below a trigger whose arguments may direct dynamic SQL. See trigger_rights.go.
+	// Steered is set below a trigger whose arguments may direct dynamic SQL. See package routine.
 	Steered bool
 	// guardsNames is set if the routines of users get catalog.OwnerSeal, as they always do in a job.
 	guardsNames bool
 	// OwnPath is their catalog.Seal.OwnPath.
 	OwnPath bool
-	// LikeJob is set if the rules of job_rights.go apply outside a job.
+	// LikeJob is set if the rules for the rights of jobs apply outside one.
 	LikeJob bool
 	// Seal limits what the names in the running SQL can mean.
 	Seal catalog.Seal

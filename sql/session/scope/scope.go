@@ -114,7 +114,7 @@ type Binding struct {
 	version                               types.PostgresVersion
 	Seal                                  catalog.Seal
 	restrictedKinds                       catalog.RestrictedKinds
-	// forJob and Sponsor keep apart the plans that track the authors of their parts. See job_rights.go.
+	// forJob and Sponsor keep apart the plans that track the authors of their parts.
 	Sponsor string
 	forJob  bool
 	// hints is pg_hint_plan.enable_hint.

@@ -26,7 +26,7 @@ from pg_amop order by oid;
 select 'pg_amproc', p.oid, amprocfamily, amproclefttype, amprocrighttype, amprocnum, amproc::oid
 from pg_amproc p join pg_opfamily f on f.oid = amprocfamily where opfmethod = 403 and amprocnum = 1 order by p.oid;
 
--- Table: sql/plpgsql/conditions.tsv
+-- Table: sql/routine/plpgsql/conditions.tsv
 select m[1], m[2] from regexp_matches(shared_file('errcodes.txt'), '^(\w{5}) +E +\w+ +(\w+)', 'gn') m;
 select '72000', 'snapshot_too_old'; -- Version 17 has removed this error, which Cairn raises.
 
