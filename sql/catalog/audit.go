@@ -39,7 +39,7 @@ const (
 
 // Includes reports whether accesses of a kind are recorded at level l.
 func (l AuditLevel) Includes(a Access) bool {
-	return l == AuditAll || l == AuditWrites && a == WriteAccess
+	return l == AuditAll || (l == AuditWrites && a == WriteAccess)
 }
 
 // AuditLevel returns the table's level. t may be nil.
@@ -101,8 +101,10 @@ func (x *Transaction) AuditedAncestors(t *Table, kind Access) []*Table {
 }
 
 func (x *Transaction) peekTable(id ID) *Table {
-	t, _ := x.peek(id).(*Table)
-	return cmp.Or(t, x.manager.Table(id))
+	if t, _ := x.peek(id).(*Table); t != nil {
+		return t
+	}
+	return x.manager.Table(id)
 }
 
 func (m *Manager) auditedRelatives(

@@ -74,7 +74,7 @@ type pastCheck struct {
 // controls reports whether the creator has all that the code of a role, named as it is now, could lend.
 func (c pastCheck) controls(name string) bool {
 	role, _ := c.present.named(nameKey{0, roleNames, name}).(*Role)
-	return name == DatabaseOwnerRoleName || role != nil && !role.Superuser && c.rights.Has(name)
+	return name == DatabaseOwnerRoleName || (role != nil && !role.Superuser && c.rights.Has(name))
 }
 
 // hadOwner reports whether the creator controls the old owner of an object.
@@ -105,7 +105,7 @@ func (c pastCheck) obstacle(d Descriptor) string {
 		if !exists {
 			now = &Database{}
 		}
-		if !equalLists(old.EventTriggers, now.EventTriggers) || exists && !equalLists(old.Languages, now.Languages) {
+		if !equalLists(old.EventTriggers, now.EventTriggers) || (exists && !equalLists(old.Languages, now.Languages)) {
 			return "had other event triggers or other privileges on languages"
 		}
 		return ""
@@ -136,7 +136,7 @@ func equalLists[T any](a, b []T) bool {
 // needsSuperuser reports whether d is a routine that its owner could not have defined.
 func needsSuperuser(d Descriptor) bool {
 	f, ok := d.(*Function)
-	return ok && f.Aggregate == nil && (f.Leakproof || f.Language != LanguageSQL && f.Language != LanguagePLpgSQL)
+	return ok && f.Aggregate == nil && (f.Leakproof || (f.Language != LanguageSQL && f.Language != LanguagePLpgSQL))
 }
 
 // lendsRights reports whether using an object can do something with the privileges of its owner, depending on rows.
@@ -155,5 +155,5 @@ func lendsRights(d Descriptor) bool {
 // mayReadAll reports whether the creator may read all rows and columns of an unchanged object, if it has any.
 func (c pastCheck) mayReadAll(d Descriptor) bool {
 	t, ok := d.(*Table)
-	return !ok || c.rights.May(t, MaySelect) && !c.rights.SubjectToRowSecurity(t)
+	return !ok || (c.rights.May(t, MaySelect) && !c.rights.SubjectToRowSecurity(t))
 }

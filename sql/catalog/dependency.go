@@ -154,7 +154,7 @@ func (e *edges) onSQL(object Address, own ID, ofColumns DependencyType, all ...S
 	for _, sql := range all {
 		for _, r := range sql.References() {
 			switch {
-			case r.ID != own || r.Form != TargetReference && !r.IsColumn():
+			case r.ID != own || (r.Form != TargetReference && !r.IsColumn()):
 				others = append(others, r.Address)
 			case r.Column == 0:
 			case ofColumns == NormalDependency:

@@ -42,7 +42,13 @@ func (x *Transaction) WithDependencyLocks(ctx context.Context, statement func() 
 		return nil
 	}
 	g := x.graphAt(ctx, latest, nil)
-	return cmp.Or(x.checkParents(latest), x.checkRoles(latest), x.checkReliances(g, reliances))
+	if err := x.checkParents(latest); err != nil {
+		return err
+	}
+	if err := x.checkRoles(latest); err != nil {
+		return err
+	}
+	return x.checkReliances(g, reliances)
 }
 
 func (x *Transaction) lockDependencies(ctx context.Context, reliances []reliance) error {

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 )
@@ -81,7 +80,10 @@ func (x *Transaction) ChangesSince(s Savepoint) Changes {
 		if d, own := s.descriptors.lookUp(id); own {
 			return d
 		}
-		return cmp.Or(Descriptor(virtualByID[id]), committed.byID.get(id))
+		if d := virtualByID[id]; d != nil {
+			return d
+		}
+		return committed.byID.get(id)
 	}}
 	for id, d := range x.changes.descriptors.all() {
 		if old, own := s.descriptors.lookUp(id); !own || old != d {

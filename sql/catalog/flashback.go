@@ -59,7 +59,10 @@ func Equal(a, b Descriptor) bool {
 // Overtake moves x, at any isolation level, past all transactions that have committed on any node, and returns its new
 // read timestamp. x writes above that timestamp, so other transactions can read there without meeting its intents.
 func (x *Transaction) Overtake(ctx context.Context) (hlc.Timestamp, error) {
-	if err := cmp.Or(x.manager.config.DB.PassBarrier(ctx), x.txn.RefreshToPresent(ctx)); err != nil {
+	if err := x.manager.config.DB.PassBarrier(ctx); err != nil {
+		return hlc.Timestamp{}, err
+	}
+	if err := x.txn.RefreshToPresent(ctx); err != nil {
 		return hlc.Timestamp{}, err
 	}
 	x.lockedAfterSnapshot = nil
@@ -183,7 +186,13 @@ func (x *Transaction) ReplaceAll(ctx context.Context, present Image, all []Descr
 		var err error
 		id := d.Head().ID
 		if present.Get(id) == nil {
-			err = cmp.Or(x.LockDropped(ctx, []ID{id}), x.touch(id, 0), x.retainAgain(ctx, d))
+			err = x.LockDropped(ctx, []ID{id})
+			if err == nil {
+				err = x.touch(id, 0)
+			}
+			if err == nil {
+				err = x.retainAgain(ctx, d)
+			}
 		} else if replaced[i], err = x.acquire(ctx, d); err == nil {
 			kept := namesOf(d)
 			freed = append(freed,
@@ -238,7 +247,7 @@ func (m *Manager) ContinueFrom(
 			q.RestartAt(furthest + q.Increment)
 			return true, nil
 		}
-		isAhead := q.Cycle || steady && bytes.Equal(past.Key(), present.Key()) || !q.isBeyond(furthest, value)
+		isAhead := q.Cycle || (steady && bytes.Equal(past.Key(), present.Key())) || !q.isBeyond(furthest, value)
 		if isAhead && q.Increment == present.Increment && q.Min == present.Min && q.Max == present.Max {
 			return false, nil
 		}

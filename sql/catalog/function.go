@@ -218,7 +218,8 @@ func (f *Function) overload(passed []Parameter) (*types.Overload, error) {
 		o.Kind = types.SetFunction
 	}
 	if a := f.Aggregate; a != nil {
-		if o.Kind = types.AggregateFunction; a.Kind != 'n' {
+		o.Kind = types.AggregateFunction
+		if a.Kind != 'n' {
 			o.WithinGroup, o.OrderedSetArgs = true, a.Direct
 		}
 	}
@@ -257,7 +258,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 			return nil, err
 		}
 		found := visibleIn(schemas, name, Only[*Function](x.admitted(name)))
-		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
+		if len(found) > 0 || (name.Schema == "" && len(types.Functions(name.Object)) > 0) {
 			return found, nil
 		}
 		if members, err := VisibleMembers(ctx, x, name.Schema, types.MemberFunctions(name.Object)); len(members) > 0 {

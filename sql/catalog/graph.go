@@ -97,7 +97,7 @@ func (g *Graph) Holder(a Address) Descriptor {
 // Exists reports whether an object exists.
 func (g *Graph) Exists(a Address) bool {
 	holder := g.Holder(a)
-	return a.Catalog == PgLanguage || holder != nil && (!a.IsColumn() || ColumnOf(holder, a.Column) != nil)
+	return a.Catalog == PgLanguage || (holder != nil && (!a.IsColumn() || ColumnOf(holder, a.Column) != nil))
 }
 
 // ColumnOf returns a column of a table, a view or a composite type, or nil if there is none.
@@ -246,7 +246,7 @@ func (x *Transaction) checkReliances(g *Graph, reliances []reliance) error {
 	isCurrent := oldest != nil && x.hasOnlyFenced(oldest, latest)
 	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
 	for _, r := range reliances {
-		if r.schema != nil && (r.schema.epoch == latest.epoch || isCurrent && r.schema.epoch >= oldest.epoch) ||
+		if (r.schema != nil && (r.schema.epoch == latest.epoch || (isCurrent && r.schema.epoch >= oldest.epoch))) ||
 			checked[r.stored] {
 			continue
 		}
@@ -257,7 +257,10 @@ func (x *Transaction) checkReliances(g *Graph, reliances []reliance) error {
 				return cmp.Or[error](g.Err(), pgerror.Newf(pgerror.UndefinedObject,
 					"an object on which %s depends has been dropped", Describe(g.Get(r.stored))))
 			default:
-				return cmp.Or(g.Err(), x.StaleDescriptorError(r.stored))
+				if err := g.Err(); err != nil {
+					return err
+				}
+				return x.StaleDescriptorError(r.stored)
 			}
 		}
 		for _, id := range r.used {
@@ -318,7 +321,7 @@ func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
 	gained := map[Address]ID{}
 	for _, id := range g.schema.changedSince(older) {
 		d := g.schema.byID.get(id)
-		if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
+		if d == nil || (id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID()) {
 			continue
 		}
 		old := older.byID.get(id)
@@ -344,7 +347,7 @@ func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
 // as the descriptor found them in an older schema.
 func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
 	d := g.x.changes.descriptors.get(id)
-	if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
+	if d == nil || (id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID()) {
 		return true
 	}
 	if t, ok := d.(*Type); ok {
@@ -390,13 +393,13 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 		}
 		seen[oid] = true
 		now := g.Holder(TypeAddress(oid))
-		if now == nil || now.Kind() != TypeKind && RelationOfRowType(types.OID(oid)) == 0 {
+		if now == nil || (now.Kind() != TypeKind && RelationOfRowType(types.OID(oid)) == 0) {
 			continue
 		}
 		was, needsNames := g.earlier(now, older), isTable && table.OfType == oid
 		same := slices.EqualFunc(columnsOf(was), columnsOf(now), func(a, b Column) bool {
 			return a.Dropped == b.Dropped &&
-				(a.Dropped || a.StoredType == b.StoredType && (!needsNames || a.Name == b.Name))
+				(a.Dropped || (a.StoredType == b.StoredType && (!needsNames || a.Name == b.Name)))
 		})
 		// The constraints of a domain matter where rows may have been written.
 		if t, ok := now.(*Type); ok && (isTable || user.Kind() == TypeKind) {
@@ -439,7 +442,7 @@ func (g *Graph) checkEdges() error {
 				continue
 			}
 			for _, e := range g.edgesOf(d) {
-				if !g.Exists(e.On) || e.On.Catalog != PgLanguage && !g.isIndexed(d, e.On) {
+				if !g.Exists(e.On) || (e.On.Catalog != PgLanguage && !g.isIndexed(d, e.On)) {
 					return pgerror.Newf(pgerror.Internal, "%s has a broken dependency: %+v", Describe(d), e)
 				}
 			}

@@ -310,7 +310,7 @@ func CurrentFamily(ctx context.Context, r TableResolver, t *Table) ([]*Table, er
 	family, err := Family(ctx, r, t)
 	omitted := map[ID]bool{}
 	return slices.DeleteFunc(family, func(member *Table) bool {
-		omitted[member.ID] = omitted[member.ID] || member.IsPartition() && omitted[member.Parents[0]]
+		omitted[member.ID] = omitted[member.ID] || (member.IsPartition() && omitted[member.Parents[0]])
 		omitted[member.Detaching()] = true
 		return omitted[member.ID]
 	}), err

@@ -66,10 +66,11 @@ func (s *snapshot) withCodeOf(later *snapshot, database ID) (*snapshot, error) {
 	changes, functions := map[ID]Descriptor{}, Definitions()
 	functions.database = database
 	for d := range later.byID.search(functions) {
-		if old := s.byID.get(d.Head().ID); !isCode(d) || old != nil && old.Head().Version == d.Head().Version {
+		if old := s.byID.get(d.Head().ID); !isCode(d) || (old != nil && old.Head().Version == d.Head().Version) {
 			continue
 		}
-		if d = Clone(d); s.types.attachInPlace(d) == nil {
+		d = Clone(d)
+		if s.types.attachInPlace(d) == nil {
 			changes[d.Head().ID] = d
 		}
 	}

@@ -104,7 +104,8 @@ func (im Image) With(rows []kvpb.KeyValue) (_ Image, changed []Descriptor, err e
 			}
 		}
 		id := DescriptorID(row.Key)
-		if changes[id], d = d, cmp.Or(d, im.Get(id)); d != nil {
+		changes[id], d = d, cmp.Or(d, im.Get(id))
+		if d != nil {
 			changed = append(changed, d)
 		}
 	}

@@ -153,7 +153,7 @@ func (x *Transaction) canKeepSnapshot(ctx context.Context, ids []ID) (bool, erro
 		if !ok {
 			continue
 		}
-		if t.Expiry() != nil || t.Query != "" && x.locks.Has(lock.ID(id), lock.Exclusive) {
+		if t.Expiry() != nil || (t.Query != "" && x.locks.Has(lock.ID(id), lock.Exclusive)) {
 			return false, nil
 		}
 		seen, err := x.atSnapshot(ctx, t)

@@ -262,7 +262,8 @@ func (m *Manager) OnChange(changed func()) { m.changed.Store(&changed) }
 func (m *Manager) committed(ctx context.Context, own descriptorMap, epoch uint64, at hlc.Timestamp) {
 	changes := make(map[ID]Descriptor, own.len())
 	for id, d := range own.all() {
-		if changes[id] = nil; d == nil {
+		changes[id] = nil
+		if d == nil {
 			continue
 		}
 		d = cloneIndexed(d)
@@ -384,7 +385,7 @@ func (m *Manager) poll() {
 		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
 		released := behind && idle > idlePolls && m.release(m.ctx)
-		if err == nil && !released && (behind || idle <= idlePolls && left < m.config.LeaseDuration*3/4) {
+		if err == nil && !released && (behind || (idle <= idlePolls && left < m.config.LeaseDuration*3/4)) {
 			published = using
 			err = m.renew(m.ctx, true)
 		}

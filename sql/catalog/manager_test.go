@@ -605,7 +605,7 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 				t.Fatal(err)
 			}
 			v, err := s.Next(ctx, q, types.Call{First: true, Rows: 1}, hlc.Timestamp{})
-			if err != nil || cache == 1 && v <= between {
+			if err != nil || (cache == 1 && v <= between) {
 				t.Errorf("got %d after the error, although another session already had %d: %v", v, between, err)
 			}
 		}

@@ -77,7 +77,7 @@ func (p *Past) HasChanged(id ID) bool {
 }
 
 func (p *Past) typeHasChanged(t *types.T) bool {
-	return p.HasChanged(ID(t.OID)) || p.HasChanged(ID(t.Domain)) || t.Elem != nil && p.typeHasChanged(t.Elem)
+	return p.HasChanged(ID(t.OID)) || p.HasChanged(ID(t.Domain)) || (t.Elem != nil && p.typeHasChanged(t.Elem))
 }
 
 // PresentType returns the type that the statement sees for old values of t, and whether those must be converted. It is

@@ -44,7 +44,7 @@ func (x *Transaction) rankOf(ctx context.Context, user string, d Descriptor) (in
 // of the ranks of the session user and the current user, so neither SET ROLE nor SECURITY DEFINER raises it. preempt
 // does nothing for other objects, or in a transaction without a session.
 func (x *Transaction) preempt(ctx context.Context, d Descriptor) error {
-	if d.Kind() != RoleKind && d.Kind() != DatabaseKind || x.limits.SessionUser == nil {
+	if (d.Kind() != RoleKind && d.Kind() != DatabaseKind) || x.limits.SessionUser == nil {
 		return nil
 	}
 	rank := superuserRank

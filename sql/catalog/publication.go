@@ -169,8 +169,8 @@ const (
 // ReplicaIndex returns the index whose key identifies a row to a subscriber, or nil if there is none.
 func (t *Table) ReplicaIndex() *Index {
 	for _, ix := range t.Keys() {
-		if t.ReplicaIdentity == 0 && ix.Primary && !ix.Deferrable ||
-			t.ReplicaIdentity == IdentityIndex && ix.ReplicaIdentity {
+		if (t.ReplicaIdentity == 0 && ix.Primary && !ix.Deferrable) ||
+			(t.ReplicaIdentity == IdentityIndex && ix.ReplicaIdentity) {
 			return ix
 		}
 	}
@@ -234,7 +234,7 @@ func CheckReplicaIdentity(ctx context.Context, r Resolver, t *Table, event Trigg
 	get, identity := GetterOf(ctx, r, &err), t.ReplicaColumns()
 	for i := range database.Publications {
 		p := &database.Publications[i]
-		if event == OnDelete && !p.Delete || event != OnDelete && !p.Update {
+		if (event == OnDelete && !p.Delete) || (event != OnDelete && !p.Update) {
 			continue
 		}
 		switch how, ok := p.Publishes(t, get); {

@@ -51,7 +51,8 @@ func ShownNameOf(ctx context.Context, r Resolver, oid types.OID) string {
 	d := MemberStandIn(oid)
 	if d == nil {
 		found, _ := r.RelationByID(ctx, ID(oid))
-		if d, _ = found.(Definition); d == nil {
+		d, _ = found.(Definition)
+		if d == nil {
 			return strconv.FormatUint(uint64(oid), 10)
 		}
 	}

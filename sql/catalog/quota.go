@@ -114,7 +114,8 @@ func payments(d Descriptor) iter.Seq2[nameKey, int64] {
 		}
 		rest := bytesOf(d)
 		for role, bytes := range d.Head().charges {
-			if rest -= bytes; !yield(nameKey{0, roleNames, role}, bytes) {
+			rest -= bytes
+			if !yield(nameKey{0, roleNames, role}, bytes) {
 				return
 			}
 		}
@@ -127,13 +128,14 @@ func payments(d Descriptor) iter.Seq2[nameKey, int64] {
 // then to the others, as far as each has paid.
 func (x *Transaction) apportion(ctx context.Context, d, old Descriptor) error {
 	h, user := d.Head(), x.names.User
-	if h.charges = nil; old != nil {
+	h.charges = nil
+	if old != nil {
 		h.charges = old.Head().charges
 	}
 	growth := h.bytes - bytesOf(old)
 	if growth > 0 && x.limits.Quota != nil && user != payer(d) {
 		rights, err := x.Rights(ctx, user)
-		if err != nil || rights.Superuser() || payer(d) != "" && rights.Has(payer(d)) {
+		if err != nil || rights.Superuser() || (payer(d) != "" && rights.Has(payer(d))) {
 			return err
 		}
 		c := charges{}

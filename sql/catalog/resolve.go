@@ -76,7 +76,8 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 		if err := x.ensureLease(ctx); err != nil {
 			return nil, err
 		}
-		if d = x.manager.current.Load().byID.get(id); !HasRowType(d) {
+		d = x.manager.current.Load().byID.get(id)
+		if !HasRowType(d) {
 			return x.peek(id), nil
 		}
 	}
@@ -95,7 +96,7 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 		return d, nil
 	}
 	own, seen := x.changes.descriptors.get(id), d.Head()
-	if v := own.Head().Version; v > seen.Version || v == seen.Version && !seen.Uncommitted {
+	if v := own.Head().Version; v > seen.Version || (v == seen.Version && !seen.Uncommitted) {
 		return own, nil
 	}
 	// Another transaction has changed the relation since x amended it, or since x took its snapshot.
@@ -236,7 +237,7 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 
 // mayLookInto reports whether a schema counts in the user's search path, which requires the USAGE privilege.
 func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) {
-	if x.names.User == "" || !x.historical && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName) {
+	if x.names.User == "" || (!x.historical && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName)) {
 		return true, nil
 	}
 	rights, err := x.Rights(ctx, x.names.SchemaUser())
@@ -245,7 +246,8 @@ func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) 
 
 func (x *Transaction) schemaNamed(database ID, name string) *Schema {
 	if name == TemporarySchemaAlias {
-		if name = x.names.Temporary; name == "" {
+		name = x.names.Temporary
+		if name == "" {
 			return nil
 		}
 	}
@@ -271,7 +273,7 @@ func (x *Transaction) CreationSchema(ctx context.Context) (*Schema, error) {
 		if s.IsTemporary() {
 			name = TemporarySchemaAlias
 		}
-		if name != PgCatalogSchemaName && name != TemporarySchemaAlias || slices.Contains(x.names.SearchPath, name) {
+		if (name != PgCatalogSchemaName && name != TemporarySchemaAlias) || slices.Contains(x.names.SearchPath, name) {
 			return s, nil
 		}
 	}
@@ -289,7 +291,7 @@ func (x *Transaction) NeedsTemporarySchema(ctx context.Context) (bool, error) {
 	earlier := x.names.SearchPath[:at]
 	return err == nil && !slices.ContainsFunc(path, func(s *Schema) bool {
 		return s.IsTemporary() || slices.Contains(earlier, s.Name) ||
-			s.Name == x.names.User && slices.Contains(earlier, "$user")
+			(s.Name == x.names.User && slices.Contains(earlier, "$user"))
 	}), err
 }
 

@@ -176,8 +176,8 @@ func policiesFit(now, old *Table) bool {
 			return r.Address == ColumnAddress(now.ID, c.ID) || r.Form == RowReference || r.Form == StarReference
 		}
 		uses := func(p Policy) bool { return slices.ContainsFunc(p.Using.References(), reads) }
-		if namesake != nil && namesake != was ||
-			(was == nil || was.StoredType != c.StoredType) && slices.ContainsFunc(now.Policies, uses) {
+		if (namesake != nil && namesake != was) ||
+			((was == nil || was.StoredType != c.StoredType) && slices.ContainsFunc(now.Policies, uses)) {
 			return false
 		}
 	}
@@ -218,7 +218,7 @@ func (r *Rights) Owns(d Descriptor) bool {
 // On returns the role's privileges on an object, and those of them that it may grant.
 func (r *Rights) On(d Descriptor) (may, mayGrant Privileges) {
 	all, now := AllPrivileges(d), r.current(d)
-	if r.Superuser() || now == nil && r.Owns(d) {
+	if r.Superuser() || (now == nil && r.Owns(d)) {
 		return all, all
 	}
 	if now == nil {

@@ -234,7 +234,7 @@ func (x *Transaction) checkRoles(latest *snapshot) error {
 	exists := func(role string) bool {
 		key := nameKey{0, roleNames, role}
 		id, own := x.changes.names.lookUp(key)
-		return role == "" || predefinedRoles[role] != nil || id != 0 || !own && latest.names.get(key) != 0
+		return role == "" || predefinedRoles[role] != nil || id != 0 || (!own && latest.names.get(key) != 0)
 	}
 	for id, d := range x.changes.descriptors.all() {
 		if d == nil {

@@ -195,7 +195,8 @@ func (m *Manager) CountChanges(
 					return err
 				}
 			}
-			if left[c.Table] = counters.left(); counters.Job != 0 {
+			left[c.Table] = counters.left()
+			if counters.Job != 0 {
 				// the threshold as it will be once the pending job has analyzed the table
 				left[c.Table] = (&RowCounters{Rows: float64(counters.Live)}).left()
 			}
@@ -221,7 +222,8 @@ func (m *Manager) CountChanges(
 func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "confirm analysis"}, func(ctx context.Context, t *txn.Txn) error {
 		return changeCounters(ctx, t, id, func(counters *RowCounters) {
-			if due = counters.left() < 0; !due {
+			due = counters.left() < 0
+			if !due {
 				counters.Job = 0
 			}
 		})
@@ -252,7 +254,8 @@ func (m *Manager) RecordVectorCheck(ctx context.Context, id ID, checked int64) e
 func (m *Manager) RecordVacuum(ctx context.Context, id ID, cleaned int64, automatic bool) error {
 	return m.config.DB.Run(ctx, txn.Options{Name: "record vacuum"}, func(ctx context.Context, x *txn.Txn) error {
 		return changeCounters(ctx, x, id, func(t *RowCounters) {
-			if t.Unindexed = max(0, t.Unindexed-cleaned); automatic {
+			t.Unindexed = max(0, t.Unindexed-cleaned)
+			if automatic {
 				t.AutoVacuumed, t.AutoVacuums = m.timeOfDay(), t.AutoVacuums+1
 			} else {
 				t.Vacuumed, t.Vacuums = m.timeOfDay(), t.Vacuums+1

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -179,7 +178,10 @@ func (x *Transaction) PinSchemas(ctx context.Context, ids []ID) (names []string,
 		d := x.peek(id)
 		isCurrent := d != nil && stored[i] != nil && stored[i].Head().Name == d.Head().Name
 		if d == nil || !(isCurrent || isVirtualSchema(id) || x.changed(id)) {
-			return nil, nil, cmp.Or(x.manager.refresh(ctx), x.StaleDescriptorError(id))
+			if err := x.manager.refresh(ctx); err != nil {
+				return nil, nil, err
+			}
+			return nil, nil, x.StaleDescriptorError(id)
 		}
 		names = append(names, d.Head().Name)
 		pinned[d.Head().Name] = id

@@ -163,7 +163,7 @@ func (m *descriptorMap) replaceEntries(before, after []indexEntry) {
 		switch {
 		case len(before) > 0 && len(after) > 0 && before[0] == after[0]:
 			before, after = before[1:], after[1:]
-		case len(after) == 0 || len(before) > 0 && before[0].compare(after[0]) < 0:
+		case len(after) == 0 || (len(before) > 0 && before[0].compare(after[0]) < 0):
 			m.index.delete(before[0])
 			before = before[1:]
 		default:
@@ -240,7 +240,7 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 func isDangling(d Descriptor) bool {
 	t, isTable := d.(*Table)
 	v, isView := d.(*View)
-	return isTable && len(t.UnresolvedKeys) > 0 || isView && v.Orphaned != ""
+	return (isTable && len(t.UnresolvedKeys) > 0) || (isView && v.Orphaned != "")
 }
 
 // visitSearchKeys calls visit with the OID and the name of a descriptor, and with those of each object that is stored

@@ -1,7 +1,6 @@
 package catalog_test
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -23,7 +22,7 @@ func requireNames(t *testing.T, x *catalog.Transaction, want map[string]catalog.
 	for i := range 8 {
 		name := fmt.Sprint("t", i)
 		found, err := x.Find(t.Context(), catalog.Named(name+"_pkey"), catalog.WithOID(want[name]))
-		if err != nil || len(found) != min(1, int(want[name])) || len(found) == 1 && found[0].Head().Name != name {
+		if err != nil || len(found) != min(1, int(want[name])) || (len(found) == 1 && found[0].Head().Name != name) {
 			t.Fatalf("the search for %s (%d) found %v, %v", name, want[name], found, err)
 		}
 	}
@@ -56,13 +55,19 @@ func TestSearchesFollowChanges(t *testing.T) {
 				}
 				requireNames(t, x, tables)
 				saved, kv := x.Savepoint(), x.Txn().Savepoint()
-				if err := cmp.Or(x.Create(ctx, newTable("undone")), x.Txn().RollbackTo(ctx, kv)); err != nil {
+				if err := x.Create(ctx, newTable("undone")); err != nil {
+					t.Fatal(err)
+				}
+				if err := x.Txn().RollbackTo(ctx, kv); err != nil {
 					t.Fatal(err)
 				}
 				x.RollbackTo(saved)
 				requireNames(t, x, tables)
 				if step%5 == 0 { // Lose the log entry, as if it had been overwritten.
-					if err := cmp.Or(x.BeforeCommit(ctx), eraseChangeLog(t, x.Txn(), n.manager.Epoch()+1)); err != nil {
+					if err := x.BeforeCommit(ctx); err != nil {
+						t.Fatal(err)
+					}
+					if err := eraseChangeLog(t, x.Txn(), n.manager.Epoch()+1); err != nil {
 						t.Fatal(err)
 					}
 				}

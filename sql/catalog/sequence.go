@@ -148,7 +148,8 @@ func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call, 
 		return 0, err
 	}
 	value := r.next
-	if r.left--; r.left > 0 {
+	r.left--
+	if r.left > 0 {
 		r.next += q.Increment
 	}
 	if r.run == 0 || value != r.current+q.Increment {
@@ -166,7 +167,7 @@ func (s *SequenceState) isStale(ctx context.Context, q *Sequence, r *reserved, c
 	switch {
 	case r.left == 0 || r.version != q.Version:
 		return true, nil
-	case !call.First || q.Cache > 1 || r.returned && faultinject.Broken(faultinject.RetriesDrawNewValues):
+	case !call.First || q.Cache > 1 || (r.returned && faultinject.Broken(faultinject.RetriesDrawNewValues)):
 		return false, nil
 	case !r.returned || q.draft != nil:
 		return true, nil
@@ -248,10 +249,11 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	args.Cycle = q.Cycle && exact
 	last, taken, err := s.take(ctx, q, &args)
 	if err == nil && taken == 0 && !exact {
-		if q.hasValueAfter(q.Base+last) || q.Cycle && q.Base+args.First != first {
+		if q.hasValueAfter(q.Base+last) || (q.Cycle && q.Base+args.First != first) {
 			return counterOverflow(q)
 		}
-		if args.Cycle = q.Cycle; q.Cycle {
+		args.Cycle = q.Cycle
+		if q.Cycle {
 			last, taken, err = s.take(ctx, q, &args)
 		}
 	}
@@ -414,7 +416,8 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 // value is the last value that any session has taken. Otherwise it is the value that the next nextval will return.
 func (s *SequenceState) Stored(ctx context.Context, q *Sequence) (value int64, called bool, err error) {
 	at, err := s.position(ctx, q)
-	if value = q.Base + at.counter; !at.called {
+	value = q.Base + at.counter
+	if !at.called {
 		value += q.Increment
 	}
 	return value, at.called, err

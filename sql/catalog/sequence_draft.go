@@ -26,7 +26,7 @@ type sequenceDraft struct {
 // take allocates one value from the private position.
 func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 	switch room := subtract(a.Limit, d.counter); {
-	case a.Step > 0 && room >= a.Step || a.Step < 0 && room <= a.Step:
+	case (a.Step > 0 && room >= a.Step) || (a.Step < 0 && room <= a.Step):
 		d.position = position{d.counter + a.Step, true}
 	case a.Cycle:
 		d.position = position{a.First, true}

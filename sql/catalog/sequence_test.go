@@ -12,7 +12,8 @@ import (
 type losingSender struct{ lose, sent int }
 
 func (s *losingSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if s.sent++; s.sent <= s.lose {
+	s.sent++
+	if s.sent <= s.lose {
 		return nil, &kvpb.Error{Detail: &kvpb.AmbiguousResultError{Cause: "connection reset"}}
 	}
 	return &kvpb.BatchResponse{Responses: []kvpb.Response{{Int: int64(s.sent)}}}, nil

@@ -99,7 +99,8 @@ func readDescriptors(ctx context.Context, t *txn.Txn, ids []ID) (map[ID]Descript
 			return nil, err
 		}
 		for i, id := range chunk {
-			if found[id] = nil; responses[i].Value == nil {
+			found[id] = nil
+			if responses[i].Value == nil {
 				continue
 			}
 			row := kvpb.KeyValue{Key: descriptorKey(id), Value: responses[i].Value, Timestamp: responses[i].Timestamp}

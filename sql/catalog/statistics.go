@@ -267,7 +267,7 @@ func (x *Transaction) AssumeSize(ctx context.Context, t *Table, rows, bytes floa
 	}
 	all, err := x.RowCountersOf(ctx, []*Table{t})
 	old := cmp.Or(all[t.ID], &RowCounters{})
-	if err != nil || rows < 0 && !old.EverAnalyzed() {
+	if err != nil || (rows < 0 && !old.EverAnalyzed()) {
 		return err
 	}
 	if rows < 0 {

@@ -195,7 +195,7 @@ func StoredTypeOf(t *types.T) StoredType {
 	if t.Elem != nil {
 		s.ElementDomain = t.Elem.Domain
 	}
-	if t.Collation.IsUserDefined() || t.Collation != nil && t.Collation.IsDefault() {
+	if t.Collation.IsUserDefined() || (t.Collation != nil && t.Collation.IsDefault()) {
 		s.DefinedCollation = t.Collation.CollationDefinition
 	} else if t.Collation != nil {
 		s.Collation = t.Collation.Name

@@ -167,10 +167,11 @@ func (s StoredSQL) Map(change func(*Reference) bool) StoredSQL {
 // same names.
 func (s StoredSQL) For(to, from *Table) StoredSQL {
 	return s.Map(func(r *Reference) bool {
-		if r.Form != TargetReference && !r.Column.IsSystem() || r.ID != from.ID {
+		if (r.Form != TargetReference && !r.Column.IsSystem()) || r.ID != from.ID {
 			return false
 		}
-		if r.ID = to.ID; r.Column != 0 && !r.Column.IsSystem() {
+		r.ID = to.ID
+		if r.Column != 0 && !r.Column.IsSystem() {
 			r.Column = to.ColumnLike(from, r.Column)
 		}
 		return true
@@ -278,7 +279,7 @@ func visitStoredSQL(d Descriptor, visit func(StoredSQL)) {
 
 // NamesObjects reports whether the values of a type contain the OIDs of objects, as those of regclass do.
 func NamesObjects(t *types.T) bool {
-	return CatalogOfType(t) != 0 || t.Elem != nil && NamesObjects(t.Elem) ||
+	return CatalogOfType(t) != 0 || (t.Elem != nil && NamesObjects(t.Elem)) ||
 		slices.ContainsFunc(t.Fields, func(f types.Field) bool { return NamesObjects(f.Type) })
 }
 

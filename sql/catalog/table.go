@@ -256,7 +256,7 @@ func (ix *Index) IsOrdered() bool { return ix.Method == "" && ix.Exclusion == ni
 
 // DeclaredUnique reports whether the index was declared UNIQUE or PRIMARY KEY. Unless Unique is set too, the
 // constraint is deferrable.
-func (ix *Index) DeclaredUnique() bool { return ix.Unique || ix.Deferrable && ix.Exclusion == nil }
+func (ix *Index) DeclaredUnique() bool { return ix.Unique || (ix.Deferrable && ix.Exclusion == nil) }
 
 // ComputedColumnsOf returns the IDs of the computed columns that hold an index's expressions and predicate.
 func (t *Table) ComputedColumnsOf(ix *Index) (ids []ColumnID) {

@@ -171,7 +171,7 @@ func (x *Transaction) HasSchemaLock(id ID) bool {
 
 // Exclusive reports whether x owns a relation and other transactions cannot read it either.
 func (x *Transaction) Exclusive(id ID) bool {
-	return x.Created(id) || x.HasSchemaLock(id) && x.locks.Has(lock.ID(id), lock.AccessExclusive)
+	return x.Created(id) || (x.HasSchemaLock(id) && x.locks.Has(lock.ID(id), lock.AccessExclusive))
 }
 
 // changed reports whether the transaction has stored its own version of a descriptor.

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -114,7 +113,8 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		if err := x.manager.refresh(ctx); err != nil {
 			return err
 		}
-		if latest = x.manager.current.Load(); latest.epoch != epoch {
+		latest = x.manager.current.Load()
+		if latest.epoch != epoch {
 			return x.StaleDescriptorError(0) // The lock on the epoch has been lost.
 		}
 	} else if latest.epoch != epoch {
@@ -131,7 +131,10 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err := x.checkDependencies(ctx, latest); err != nil {
 		return err
 	}
-	if err := cmp.Or(x.checkTypes(latest), x.checkQuotas(ctx, latest)); err != nil {
+	if err := x.checkTypes(latest); err != nil {
+		return err
+	}
+	if err := x.checkQuotas(ctx, latest); err != nil {
 		return err
 	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{

@@ -62,7 +62,8 @@ type idBlock struct{ next, end uint64 }
 // take returns 0 if the block is used up. Like PostgreSQL, it skips the numbers that are special as an xid.
 func (b *idBlock) take() uint64 {
 	for b.next < b.end {
-		if b.next++; uint32(b.next-1) > FrozenTransactionID {
+		b.next++
+		if uint32(b.next-1) > FrozenTransactionID {
 			return b.next - 1
 		}
 	}
@@ -129,7 +130,8 @@ func (t *TransactionIDs) Next(ctx context.Context) (uint64, error) {
 func (t *TransactionIDs) take() uint64 {
 	id := t.current.take()
 	for id == 0 && len(t.spare) > 0 {
-		if id = t.spare[len(t.spare)-1].take(); id == 0 {
+		id = t.spare[len(t.spare)-1].take()
+		if id == 0 {
 			t.spare = t.spare[:len(t.spare)-1]
 		}
 	}

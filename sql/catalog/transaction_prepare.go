@@ -14,7 +14,7 @@ func (x *Transaction) CheckPreparable() error {
 		temporary = temporary || x.IsTemporary(u.Relation.(Descriptor))
 	}
 	for _, d := range x.changes.descriptors.all() {
-		temporary = temporary || d != nil && x.IsTemporary(d)
+		temporary = temporary || (d != nil && x.IsTemporary(d))
 	}
 	switch {
 	case temporary:

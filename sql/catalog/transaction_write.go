@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -188,7 +187,12 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 	if err != nil {
 		return nil, err
 	}
-	if v, ok := x.stored[id]; old == nil || old.Head().Version != d.Head().Version && (!ok || v != old.Head().Version) {
+	if old == nil {
+		return nil, x.StaleDescriptorError(id)
+	}
+	stored, hasStored := x.stored[id]
+	isOwnVersion := hasStored && stored == old.Head().Version
+	if old.Head().Version != d.Head().Version && !isOwnVersion {
 		return nil, x.StaleDescriptorError(id)
 	}
 	return old, x.touch(id, old.Head().Version)
@@ -323,7 +327,13 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *lock.
 	if err == nil {
 		err = x.checkCollations(d)
 	}
-	return cmp.Or(x.TypeSet().oversized, err, x.charge())
+	if oversized := x.TypeSet().oversized; oversized != nil {
+		return oversized
+	}
+	if err != nil {
+		return err
+	}
+	return x.charge()
 }
 
 // IsTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes
@@ -368,7 +378,8 @@ func (x *Transaction) ownersOf(ctx context.Context, names []nameKey) ([]ID, erro
 	var asked []int
 	for i, n := range names {
 		var own bool
-		if owners[i], own = x.changes.names.lookUp(n); !own {
+		owners[i], own = x.changes.names.lookUp(n)
+		if !own {
 			asked = append(asked, i)
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: n.key(), Lock: kvpb.LockUpdate})
 		}

@@ -122,7 +122,7 @@ const (
 
 // Fires reports whether a trigger fires in a session. replica says that its session_replication_role is replica.
 func (f Firing) Fires(replica bool) bool {
-	return f == FiresAlways || f == FiresOnOrigin && !replica || f == FiresOnReplica && replica
+	return f == FiresAlways || (f == FiresOnOrigin && !replica) || (f == FiresOnReplica && replica)
 }
 
 // Code returns the value of pg_trigger.tgenabled.

@@ -136,7 +136,7 @@ func (c *Column) UsesType(id ID) bool { return usesType(c.Type, types.OID(id)) }
 
 func usesType(t *types.T, oid types.OID) bool {
 	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid) ||
-		t.Collation != nil && t.Collation.OID == oid)
+		(t.Collation != nil && t.Collation.OID == oid))
 }
 
 // Contains reports whether the type with the given ID, or an array of it, is the base type of t or the type of one of

@@ -112,7 +112,9 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 		parts += 1 + most
 	}
 	if parts > types.MaxParts {
-		s.oversized = cmp.Or(s.oversized, types.TooManyParts(d.Name))
+		if s.oversized == nil {
+			s.oversized = types.TooManyParts(d.Name)
+		}
 		return
 	}
 	setParts(parts)
@@ -141,13 +143,13 @@ func RowTypesUsedBy(d Descriptor) (relations []ID) {
 
 // isChangedBy reports whether the set changes when the descriptor with an ID becomes d, or is dropped if d is nil.
 func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
-	return s.isInvalidatedBy(id, d) || d != nil && (d.Kind() == TypeKind && !s.descriptors.has(id) ||
-		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes.has(relation) }))
+	return s.isInvalidatedBy(id, d) || (d != nil && ((d.Kind() == TypeKind && !s.descriptors.has(id)) ||
+		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes.has(relation) })))
 }
 
 // isInvalidatedBy is like isChangedBy, but ignores changes that only add types.
 func (s *TypeSet) isInvalidatedBy(id ID, d Descriptor) bool {
-	return s.descriptors.has(id) || s.rowTypes.has(id) || d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0
+	return s.descriptors.has(id) || s.rowTypes.has(id) || (d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0)
 }
 
 // With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must
@@ -278,7 +280,7 @@ func (s *TypeSet) Current(t *types.T) *types.T {
 
 // IsUserDefined reports whether t is an enum, a composite or row type, a domain, or an array of one of them.
 func IsUserDefined(t *types.T) bool {
-	return ID(t.OID) >= FirstUserID || t.Domain != 0 || t.Elem != nil && t.Elem.Domain != 0
+	return ID(t.OID) >= FirstUserID || t.Domain != 0 || (t.Elem != nil && t.Elem.Domain != 0)
 }
 
 func (s StoredType) isUserDefined() bool {
@@ -301,13 +303,15 @@ func storedTypesOf(d Descriptor) (stored []StoredType) {
 		}
 	case *Function:
 		for _, p := range d.Parameters {
-			if stored = append(stored, p.Type); p.DefaultType != nil {
+			stored = append(stored, p.Type)
+			if p.DefaultType != nil {
 				stored = append(stored, *p.DefaultType)
 			}
 		}
 		stored = append(stored, d.Return)
 		if a := d.Aggregate; a != nil {
-			if stored = append(stored, a.Plain.State); a.Moving != nil {
+			stored = append(stored, a.Plain.State)
+			if a.Moving != nil {
 				stored = append(stored, a.Moving.State)
 			}
 		}

@@ -53,7 +53,8 @@ func (j *record) info(now int64) Info {
 		return i
 	}
 	i.Description, i.User, i.Result, i.Failure, i.Finished = o.Description, o.User, o.Result, o.Failure, o.Finished
-	if i.Fraction, i.Bytes = o.Fraction, o.Bytes; o.Outcome == Failed {
+	i.Fraction, i.Bytes = o.Fraction, o.Bytes
+	if o.Outcome == Failed {
 		i.Error = o.Failure.Message
 	}
 	switch {
@@ -134,7 +135,8 @@ func (j *record) control(ctx context.Context, t *txn.Txn, wanted Status) error {
 	if o.Outcome != "" {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "job %d has already ended as %s", j.ID, o.Outcome)
 	}
-	if o.Paused = wanted == Paused; wanted == Canceled {
+	o.Paused = wanted == Paused
+	if wanted == Canceled {
 		o.Outcome, o.Failure = Canceled, failureOf(pgerror.Newf(pgerror.QueryCanceled, "job %d was canceled", j.ID))
 	}
 	if j.Claimant == "" {

@@ -311,7 +311,8 @@ func (r *Registry) Ensure(ctx context.Context, id int64, kind string) error {
 func (r *Registry) Progress(ctx context.Context, id int64) (progress json.RawMessage, _ error) {
 	err := r.config.DB.Run(ctx, txn.Options{Name: "job", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
 		j, err := get(ctx, t, key(id), kvpb.LockNone)
-		if progress = nil; j != nil {
+		progress = nil
+		if j != nil {
 			progress = j.Progress
 		}
 		return err
@@ -469,7 +470,7 @@ func (r *Registry) extendClaims() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id, job := range r.held {
-		if r.extending[id] || job != nil && unfit {
+		if r.extending[id] || (job != nil && unfit) {
 			continue
 		}
 		r.extending[id] = true

@@ -67,7 +67,7 @@ func (j *record) claim(r *Registry, now int64) bool {
 // that attempt went unrecorded, the process was only suspended, cut off or unfit, and the job is not to blame.
 func (j *record) acquit(claimant string) {
 	suspected := j.Abandoned > freeTakeovers
-	if j.Running && j.Claimant == claimant || suspected && !j.Running {
+	if (j.Running && j.Claimant == claimant) || (suspected && !j.Running) {
 		j.release(0)
 	}
 	if suspected {
@@ -80,7 +80,7 @@ func (j *record) acquit(claimant string) {
 // the goroutine that starts jobs may call it.
 func (r *Registry) acquitSurvived(found []record, survived map[int64]bool) error {
 	for _, j := range found {
-		if !survived[j.ID] || j.Abandoned == 0 && !(j.Running && j.Claimant == r.claimant) {
+		if !survived[j.ID] || (j.Abandoned == 0 && !(j.Running && j.Claimant == r.claimant)) {
 			continue
 		}
 		_, err := r.tryChange(j.ID, func(stored *record) bool {
@@ -203,7 +203,7 @@ func (j *Job) end(failure error) {
 	})
 	if err != nil {
 		logger.Warn("failed to record the end of a job; it will run again", "error", err)
-	} else if firstFailure || finished && failure != nil {
+	} else if firstFailure || (finished && failure != nil) {
 		j.reportFailure(&operationRecord{}, failure, finished)
 	}
 }

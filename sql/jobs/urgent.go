@@ -34,7 +34,7 @@ func (r *Registry) isDeserted(j record) bool {
 		return false
 	}
 	node, peers := kvpb.NodeID(j.Node), r.currentPeers()
-	return node == r.config.Node || peers != nil && !slices.Contains(peers.HealthyNodes(), node)
+	return node == r.config.Node || (peers != nil && !slices.Contains(peers.HealthyNodes(), node))
 }
 
 func (r *Registry) mayClaim(j *record) bool { return j.isReady(r.now()) || r.isDeserted(*j) }

@@ -90,7 +90,7 @@ var unitFactors = map[string][]struct {
 func (p *Parameter) readNumber(text string) (float64, error) {
 	t := strings.TrimSpace(text)
 	end := len(t)
-	for end > 0 && (t[end-1] >= 'a' && t[end-1] <= 'z' || t[end-1] >= 'A' && t[end-1] <= 'Z') {
+	for end > 0 && ((t[end-1] >= 'a' && t[end-1] <= 'z') || (t[end-1] >= 'A' && t[end-1] <= 'Z')) {
 		end--
 	}
 	number, unit := strings.TrimSpace(t[:end]), t[end:]
@@ -153,9 +153,9 @@ func roundToEven(v float64) int64 {
 	}
 	n := int64(v)
 	switch rest := v - float64(n); {
-	case rest > 0.5 || rest == 0.5 && n%2 != 0:
+	case rest > 0.5 || (rest == 0.5 && n%2 != 0):
 		n++
-	case rest < -0.5 || rest == -0.5 && n%2 != 0:
+	case rest < -0.5 || (rest == -0.5 && n%2 != 0):
 		n--
 	}
 	return n
@@ -168,7 +168,7 @@ func (p *Parameter) readReal(text string) (string, error) {
 	}
 	low, lowErr := strconv.ParseFloat(p.minimum, 64)
 	high, highErr := strconv.ParseFloat(p.maximum, 64)
-	if lowErr == nil && v < low || highErr == nil && v > high {
+	if (lowErr == nil && v < low) || (highErr == nil && v > high) {
 		return "", pgerror.Newf(pgerror.InvalidParameterValue,
 			"%s is outside the valid range for parameter \"%s\" (%s .. %s)", strconv.FormatFloat(v, 'g', -1, 64),
 			p.Name, p.minimum, p.maximum)
@@ -184,7 +184,8 @@ func formatReal(v float64, unit string) string {
 		if v <= 0 {
 			break
 		}
-		if scaled, name = v/u.size, u.name; math.Abs(math.Round(scaled)/scaled-1) <= 1e-8 {
+		scaled, name = v/u.size, u.name
+		if math.Abs(math.Round(scaled)/scaled-1) <= 1e-8 {
 			break
 		}
 	}

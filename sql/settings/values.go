@@ -155,7 +155,8 @@ func installHooks() {
 	})
 	apply(tempFiles.Name, func(v *Values, value string) {
 		kilobytes, _ := tempFiles.readNumber(value)
-		if v.TempFileLimit = max(int64(kilobytes)<<10, 0); kilobytes == 0 {
+		v.TempFileLimit = max(int64(kilobytes)<<10, 0)
+		if kilobytes == 0 {
 			v.TempFileLimit = 1 // 0 forbids temporary files, so use a limit that no file fits in.
 		}
 	})
@@ -165,7 +166,8 @@ func installHooks() {
 	apply("default_transaction_deferrable", func(v *Values, value string) { v.Deferrable = value == "on" })
 	for name, method := range plan.MethodSettings {
 		apply(name, func(v *Values, value string) {
-			if v.Disabled |= method; value == "on" {
+			v.Disabled |= method
+			if value == "on" {
 				v.Disabled &^= method
 			}
 		})
@@ -293,7 +295,8 @@ func ReadDateStyle(text, current string) (string, error) {
 		case w == "mdy" || w == "us" || strings.HasPrefix(w, "noneuro"):
 			newOrder = "MDY"
 		case w == "default":
-			if unchangedOrder = "MDY"; seenStyle == "" {
+			unchangedOrder = "MDY"
+			if seenStyle == "" {
 				style = "ISO"
 			}
 		default:
@@ -376,7 +379,8 @@ func splitIdentifiers(text string) ([]string, bool) {
 
 // readChecks validates the list of PL/pgSQL's optional checks that is assigned to a parameter.
 func readChecks(name, text string) (string, error) {
-	if text = strings.ToLower(text); text == "all" || text == "none" || text == "" {
+	text = strings.ToLower(text)
+	if text == "all" || text == "none" || text == "" {
 		return text, nil
 	}
 	for check := range strings.SplitSeq(text, ",") {

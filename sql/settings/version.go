@@ -44,5 +44,5 @@ var versionRanges = func() map[string][2]int {
 // IsListedIn reports whether SHOW ALL and pg_settings list the parameter in a version. It can be used in all of them.
 func (p *Parameter) IsListedIn(v types.PostgresVersion) bool {
 	r, limited := versionRanges[p.Name]
-	return !p.Hidden && (!limited || r[0] <= v.Major() && v.Major() <= r[1])
+	return !p.Hidden && (!limited || (r[0] <= v.Major() && v.Major() <= r[1]))
 }

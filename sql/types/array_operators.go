@@ -38,7 +38,8 @@ func addElement(ctx *Context, element *T, array, e Datum, front bool) (Datum, er
 		}
 		return lengthened(r)
 	}
-	if r.Elems = make([]Datum, 0, len(a.Elems)+1); front {
+	r.Elems = make([]Datum, 0, len(a.Elems)+1)
+	if front {
 		r.Elems = append(append(r.Elems, e), a.Elems...)
 	} else {
 		r.Elems = append(append(r.Elems, a.Elems...), e)

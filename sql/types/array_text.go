@@ -58,7 +58,8 @@ func parseArray(ctx *Context, t *T, text string) (Datum, error) {
 		return ArrayOf(a), nil
 	}
 	a.Dims = p.dims[:p.leaf]
-	if a.Bounds = bounds; explicit == nil {
+	a.Bounds = bounds
+	if explicit == nil {
 		for range a.Dims {
 			a.Bounds = append(a.Bounds, 1)
 		}
@@ -166,7 +167,8 @@ func (p *arrayParser) ragged() error {
 
 // braces reads one {…}; p.at is at the opening brace.
 func (p *arrayParser) braces() error {
-	if p.depth++; p.depth > MaxDimensions {
+	p.depth++
+	if p.depth > MaxDimensions {
 		return errLiteralTooDeep()
 	}
 	if len(p.dims) < p.depth {
@@ -219,7 +221,7 @@ func (p *arrayParser) item() error {
 	} else if c == p.elem.Delimiter() || c == '}' {
 		return malformedArray(p.text, "Unexpected \""+string(rune(c))+"\" character.")
 	}
-	if p.leaf != 0 && p.leaf != p.depth || len(p.dims) > p.depth {
+	if (p.leaf != 0 && p.leaf != p.depth) || len(p.dims) > p.depth {
 		return p.ragged()
 	}
 	p.leaf = p.depth
@@ -254,7 +256,8 @@ func (p *arrayParser) element() (string, bool, error) {
 				break
 			}
 			if p.text[p.at] == '\\' {
-				if p.at++; p.at >= len(p.text) {
+				p.at++
+				if p.at >= len(p.text) {
 					return "", false, malformedArray(p.text, "Unexpected end of input.")
 				}
 			}
@@ -275,7 +278,8 @@ func (p *arrayParser) element() (string, bool, error) {
 		case c == '"':
 			return "", false, p.misquoted()
 		case c == '\\':
-			if p.at++; p.at >= len(p.text) {
+			p.at++
+			if p.at >= len(p.text) {
 				return "", false, malformedArray(p.text, "Unexpected end of input.")
 			}
 			quoted = true
@@ -334,7 +338,7 @@ func appendBraces(b []byte, ctx *Context, a *Array, dimension int, at *int) []by
 // quoteElement quotes the array element in b[start:] if necessary.
 func quoteElement(b []byte, start int, delimiter byte) []byte {
 	text := b[start:]
-	quote := len(text) == 0 || len(text) == 4 && strings.EqualFold(string(text), "null")
+	quote := len(text) == 0 || (len(text) == 4 && strings.EqualFold(string(text), "null"))
 	escapes := 0
 	for _, c := range text {
 		switch {

@@ -105,7 +105,7 @@ func findPathway(from, to *T, context CastContext) (pathway, castEntry) {
 		}
 		return functionPathway, entry
 	}
-	if from.OID == RecordOID && to.Family == TupleFamily || to.OID == RecordOID && from.Family == TupleFamily {
+	if (from.OID == RecordOID && to.Family == TupleFamily) || (to.OID == RecordOID && from.Family == TupleFamily) {
 		return rowPathway, castEntry{}
 	}
 	if isTrueArray(from) && isTrueArray(to) && !to.IsVector() {
@@ -114,7 +114,7 @@ func findPathway(from, to *T, context CastContext) (pathway, castEntry) {
 		}
 		return noPathway, castEntry{}
 	}
-	if context >= AssignmentCast && to.Category == 'S' || context >= ExplicitCast && from.Category == 'S' {
+	if (context >= AssignmentCast && to.Category == 'S') || (context >= ExplicitCast && from.Category == 'S') {
 		return textPathway, castEntry{}
 	}
 	return noPathway, castEntry{}
@@ -185,7 +185,7 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 // the value is large. A cast that only parses a string is not wrapped, because the input function that it calls has its
 // own guard.
 func (c *BoundCast) addGuard() {
-	if c.eval == nil || c.Procedure == "" && c.From.keepsText() {
+	if c.eval == nil || (c.Procedure == "" && c.From.keepsText()) {
 		return
 	}
 	if g := guardOf(c.Procedure, c.Volatility, []*T{c.From}); g != nil {
@@ -295,7 +295,8 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 	c.Volatility, c.Context = element.Volatility, element.Context
 	// An array records the type of its elements, which decides whether OIDs are printed as numbers or as names.
 	printsAlike := from.Elem.OID == to.Elem.OID || to.Elem.Family != IntFamily
-	if c.Relabel = element.Relabel && printsAlike; c.Relabel {
+	c.Relabel = element.Relabel && printsAlike
+	if c.Relabel {
 		return c
 	}
 	c.eval = func(ctx *Context, d Datum) (Datum, error) {

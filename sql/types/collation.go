@@ -230,7 +230,9 @@ func (c *Collation) Conflict() error {
 }
 
 // IsCollatable reports whether t is a string type or an array of one.
-func (t *T) IsCollatable() bool { return t.Category == 'S' || t.Elem != nil && t.Elem.Category == 'S' }
+func (t *T) IsCollatable() bool {
+	return t.Category == 'S' || (t.Elem != nil && t.Elem.Category == 'S')
+}
 
 // CollationOID returns the OID that the system catalogs show for t's collation, or 0 if t is not collatable.
 func (t *T) CollationOID() OID {
@@ -259,7 +261,7 @@ func (t *T) Collate(names []string) (*T, error) {
 // collation of its database.
 func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	takes := t.IsCollatable() || (!explicit && t.dependsOnDefault(c))
-	if t.Collation == c && t.ExplicitCollation == explicit || !takes {
+	if (t.Collation == c && t.ExplicitCollation == explicit) || !takes {
 		return t
 	}
 	u := *t
@@ -304,7 +306,7 @@ func (t *T) dependsOnDefault(c *Collation) bool {
 	return c != nil && c.IsDefault() && (t.OID == JSONPathOID || (c.IsLinguistic() && t.holdsJSONB()))
 }
 
-func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || t.Elem != nil && t.Elem.OID == JSONBOID }
+func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || (t.Elem != nil && t.Elem.OID == JSONBOID) }
 
 // CollatedText returns the text by which a collation orders a string of type t.
 func (t *T) CollatedText(s string) string {
@@ -342,7 +344,7 @@ func UnknownCollatedAs(t *T) *T {
 
 // CollatesLike reports whether the collations of two types define the same order.
 func (t *T) CollatesLike(u *T) bool {
-	return t.Collation == u.Collation || !t.Collation.IsLinguistic() && !u.Collation.IsLinguistic()
+	return t.Collation == u.Collation || (!t.Collation.IsLinguistic() && !u.Collation.IsLinguistic())
 }
 
 func (t *T) hasCollation() bool { return t.Collation != nil || t.ExplicitCollation }

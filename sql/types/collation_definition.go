@@ -172,7 +172,7 @@ func (c *Collation) followICU() error {
 	c.language, c.letters = languageOf(tag), ctype.ICU
 	first := tag.TypeForKey("kf")
 	o := sortkey.Options{
-		UpperFirst: first == "upper" || first == "" && isOneOf(tag, "da mt"), OwnScriptFirst: true,
+		UpperFirst: first == "upper" || (first == "" && isOneOf(tag, "da mt")), OwnScriptFirst: true,
 		Deterministic: !c.Nondeterministic,
 	}
 	if tag.TypeForKey("ka") == "shifted" {
@@ -186,7 +186,7 @@ func (c *Collation) followICU() error {
 // StandardICULocale returns an ICU locale such as de_DE as a language tag, in which form PostgreSQL stores it.
 func StandardICULocale(locale string) string {
 	tag, err := icuLocale(locale)
-	if err != nil || tag.IsRoot() && locale != "" || !strings.ContainsAny(locale, "_@.") && locale != "" {
+	if err != nil || (tag.IsRoot() && locale != "") || (!strings.ContainsAny(locale, "_@.") && locale != "") {
 		return locale
 	}
 	return strings.ReplaceAll(tag.String(), "-true", "")

@@ -78,7 +78,7 @@ func (t *T) IsOrderedByBytes() bool {
 
 // IsEqualByBytes reports whether two values of the bytes family are equal exactly if their bytes are.
 func (t *T) IsEqualByBytes() bool {
-	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && !t.Collation.IsNondeterministic() ||
+	return ((t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && !t.Collation.IsNondeterministic()) ||
 		t.Order() != nil || t.IsOrderedByBytes()
 }
 
@@ -332,7 +332,10 @@ func checkComparable(t *T, a, b Datum, ordered bool) error {
 		return err
 	}
 	for i, field := range x.Types {
-		err := cmp.Or(field.requireOperators(ordered), checkComparable(field, x.Elems[i], y.Elems[i], ordered))
+		err := field.requireOperators(ordered)
+		if err == nil {
+			err = checkComparable(field, x.Elems[i], y.Elems[i], ordered)
+		}
 		if err != nil || compareNullable(nil, field, x.Elems[i], y.Elems[i]) != 0 {
 			return err
 		}
@@ -341,7 +344,7 @@ func checkComparable(t *T, a, b Datum, ordered bool) error {
 }
 
 func checkComparableArrays(a, b *Array, ordered bool) error {
-	if a.Elem == nil || !ordered && len(a.Elems) != len(b.Elems) {
+	if a.Elem == nil || (!ordered && len(a.Elems) != len(b.Elems)) {
 		return nil
 	}
 	if err := a.Elem.requireOperators(ordered); err != nil || a.Elem.OID != RecordOID {

@@ -110,7 +110,7 @@ func (c *Context) SetSession(s SessionFunctions) { c.session = s }
 // its statement has ended. A function that does long work after calling Session must therefore check Interrupted
 // itself.
 func (c *Context) Session() SessionFunctions {
-	if c == nil || c.session == nil || c.background != nil && !c.background.attach() {
+	if c == nil || c.session == nil || (c.background != nil && !c.background.attach()) {
 		return nil
 	}
 	return c.session

@@ -32,7 +32,8 @@ func addDays(days, more int64) (Datum, error) {
 	if datetime.IsInfinite(days) {
 		return Int(days), nil
 	}
-	if days += more; days < datetime.MinDate || days >= datetime.EndDate {
+	days += more
+	if days < datetime.MinDate || days >= datetime.EndDate {
 		return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "date out of range")
 	}
 	return Int(days), nil

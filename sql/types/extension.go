@@ -204,7 +204,7 @@ func (r Resolution) findMemberOperators(name string, left, right *T) (found []*O
 // which may be nil.
 func (o *Overload) belongsToOperand(left, right *T) bool {
 	e := o.OID.Extension()
-	return e != nil && (left != nil && left.OID.Extension() == e || right != nil && right.OID.Extension() == e)
+	return e != nil && ((left != nil && left.OID.Extension() == e) || (right != nil && right.OID.Extension() == e))
 }
 
 // RegisterCast adds a cast that calls a registered function. It must only be called from init functions.

@@ -21,7 +21,7 @@ func parseFloat(t *T, text string) (Datum, error) {
 		return DNull, invalidInput(t, text)
 	}
 	f, err := strconv.ParseFloat(s, bits)
-	if err != nil || f == 0 && strings.ContainsAny(mantissa(s), "123456789") {
+	if err != nil || (f == 0 && strings.ContainsAny(mantissa(s), "123456789")) {
 		return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "\"%s\" is out of range for type %s", s, t.SQLName)
 	}
 	return Float(f), nil
@@ -35,7 +35,7 @@ func mantissa(s string) string {
 }
 
 func specialFloat(s string) (float64, bool) {
-	if len(s) == 0 || s[len(s)-1] >= '0' && s[len(s)-1] <= '9' {
+	if len(s) == 0 || (s[len(s)-1] >= '0' && s[len(s)-1] <= '9') {
 		return 0, false
 	}
 	sign, name := 1, s
@@ -109,7 +109,7 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 		digits = max(digits+extra, 1)
 		return appendGeneral(b, f, digits, digits)
 	}
-	if math.Abs(f) >= 1<<53 || bits == 32 && math.Abs(f) >= 1<<24 {
+	if math.Abs(f) >= 1<<53 || (bits == 32 && math.Abs(f) >= 1<<24) {
 		return appendLargeFloat(b, f, bits, limit)
 	}
 	if bits == 32 && math.Abs(f) == 0x1p-12 {

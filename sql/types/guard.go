@@ -169,8 +169,8 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 	result R, reserved int64, err error,
 ) {
 	memory := g.workingMemory(args)
-	large := max(size, memory) > SmallValueBytes || g.slow && size > slowNumericBytes
-	if ctx == nil || !large && ctx.Reservation != nil {
+	large := max(size, memory) > SmallValueBytes || (g.slow && size > slowNumericBytes)
+	if ctx == nil || (!large && ctx.Reservation != nil) {
 		result, err = f(ctx, args)
 		return result, 0, err
 	}

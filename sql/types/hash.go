@@ -136,7 +136,7 @@ func hashNumeric(h uint64, d *apd.Decimal) uint64 {
 // hashJSON hashes numbers by value, and everything else by its text.
 func hashJSON(h uint64, text string) uint64 {
 	for text != "" {
-		if c := text[0]; c != '"' && json.Structure[c] || c == ' ' {
+		if c := text[0]; (c != '"' && json.Structure[c]) || c == ' ' {
 			h, text = mixHash(h, uint64(c)), text[1:]
 			continue
 		}

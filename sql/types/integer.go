@@ -40,7 +40,7 @@ func parseInteger(t *T, text string) (Datum, error) {
 func parseOID(t *T, text string) (Datum, error) {
 	s := ascii.TrimSpace(text)
 	v, err := strconv.ParseInt(s, 10, 64)
-	if err != nil && isOutOfRange(err) || err == nil && (v < math.MinInt32 || v > math.MaxUint32) {
+	if (err != nil && isOutOfRange(err)) || (err == nil && (v < math.MinInt32 || v > math.MaxUint32)) {
 		return DNull, outOfRange(t, text)
 	}
 	if err != nil {
@@ -86,7 +86,7 @@ func errDivision() *pgerror.Error {
 
 // intOf returns v as a datum of the integer type t, or 22003 if it does not fit.
 func intOf(t *T, v int64) (Datum, error) {
-	if t.Size == 4 && v != int64(int32(v)) || t.Size == 2 && v != int64(int16(v)) {
+	if (t.Size == 4 && v != int64(int32(v))) || (t.Size == 2 && v != int64(int16(v))) {
 		return DNull, typeOutOfRange(t)
 	}
 	return Datum{I: v}, nil

@@ -116,7 +116,8 @@ func appendNumericBinary(b []byte, d *apd.Decimal) []byte {
 		sign, scale := uint16(numericNaNWire), byte(0)
 		if isInfinite(d) {
 			scale = 0x20 // PostgreSQL writes this value, although it has no meaning.
-			if sign = numericInfinityWire; d.Negative {
+			sign = numericInfinityWire
+			if d.Negative {
 				sign = numericNegInfinityWire
 			}
 		}
@@ -556,7 +557,7 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 		return DNull, TooManyDimensions(int(dimensions))
 	case flags != 0 && flags != 1:
 		return DNull, badBinary("invalid array flags")
-	case t.Elem == nil || oid != t.Elem.OID && oid != t.Elem.DeclaredOID():
+	case t.Elem == nil || (oid != t.Elem.OID && oid != t.Elem.DeclaredOID()):
 		return DNull, pgerror.Newf(pgerror.DatatypeMismatch,
 			"binary data has array element type %d (%s) instead of expected %s", oid, typeNameOf(oid),
 			expectedElement(t))
@@ -572,7 +573,8 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 			return DNull, LowerBoundTooLarge(bound)
 		}
 		a.Dims, a.Bounds = append(a.Dims, length), append(a.Bounds, bound)
-		if count *= int64(length); count > maxArrayElements {
+		count *= int64(length)
+		if count > maxArrayElements {
 			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)",
 				maxArrayElements)
 		}

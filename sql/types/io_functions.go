@@ -87,7 +87,7 @@ var outputsWithoutForm = strings.Fields(
 func (f inputOutputFunction) bind(args []*T, ret *T) EvalFunc {
 	return func(ctx *Context, a []Datum) (Datum, error) {
 		switch {
-		case strings.Contains(f.Name, "typmod") || strings.HasSuffix(f.Name, "recv") || len(a) == 3 && a[2].I >= 0:
+		case strings.Contains(f.Name, "typmod") || strings.HasSuffix(f.Name, "recv") || (len(a) == 3 && a[2].I >= 0):
 			return DNull, pgerror.Unsupported("this call of " + f.Name)
 		case slices.Contains(outputsWithoutForm, f.Name):
 			return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "cannot display a value of type %s",

@@ -81,7 +81,8 @@ func (r *recoder) more() bool { return len(r.rest) > 0 && !r.malformed && r.err 
 
 // take returns the next n bytes, or nil if there are fewer.
 func (r *recoder) take(n int) (taken []byte) {
-	if r.malformed = r.malformed || n < 0 || n > len(r.rest); !r.malformed {
+	r.malformed = r.malformed || n < 0 || n > len(r.rest)
+	if !r.malformed {
 		taken, r.rest = r.rest[:n], r.rest[n:]
 	}
 	return taken

@@ -152,7 +152,8 @@ func withoutPath(v *json.Value, path []Datum, position int) (*json.Value, error)
 			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
 				"path element at position %d is not an integer: \"%s\"", position, path[0].S)
 		}
-		if index = i; index < 0 {
+		index = i
+		if index < 0 {
 			index += int64(len(v.Items))
 		}
 	}

@@ -45,7 +45,7 @@ func (p *pathItem) convert(ctx *Context, v *json.Value) (*json.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	accepted := v.Kind == json.Number || v.Kind == json.String && v.Typed == nil
+	accepted := v.Kind == json.Number || (v.Kind == json.String && v.Typed == nil)
 	kinds := "string or numeric"
 	switch t {
 	case Boolean:

@@ -166,7 +166,8 @@ func (r *pathRun) step(next *pathItem, v *json.Value, unwrap bool, found *[]*jso
 			return errFound
 		}
 		const valueBytes, pairBytes = 128, 512
-		if r.foundBytes += valueBytes; v.IsScalar() {
+		r.foundBytes += valueBytes
+		if v.IsScalar() {
 			r.foundBytes += int64(len(v.Raw))
 		} else if v.Raw == "" {
 			// A container without source text is a new {key, value, id} object from keyvalue(), so count its memory
@@ -257,7 +258,8 @@ func (r *pathRun) run(p *pathItem, v *json.Value, unwrap bool, found *[]*json.Va
 		current := r.current
 		r.current = v
 		t, err := r.test(p.left, v)
-		if r.current = current; err != nil || t != isTrue {
+		r.current = current
+		if err != nil || t != isTrue {
 			return err
 		}
 		return r.follow(p, v, found)
@@ -677,7 +679,8 @@ func (r *pathRun) holds(p *pathItem, x, y *json.Value) (truth, error) {
 	c := 0
 	switch x.Kind {
 	case json.String:
-		if c = strings.Compare(x.String, y.String); x.Typed != nil || y.Typed != nil {
+		c = strings.Compare(x.String, y.String)
+		if x.Typed != nil || y.Typed != nil {
 			order, ok, err := r.compareDatetimes(PathDatetimeOf(x), PathDatetimeOf(y))
 			if !ok {
 				return isUnknown, err

@@ -143,7 +143,8 @@ func (p *pathParser) syntax() {
 	near := p.token.raw
 	switch p.token.kind {
 	case 'i':
-		if near = ""; p.at < len(p.text) && ascii.IsSpace(p.text[p.at]) {
+		near = ""
+		if p.at < len(p.text) && ascii.IsSpace(p.text[p.at]) {
 			near = p.text[p.at : p.at+1]
 		}
 	case 's':
@@ -188,7 +189,7 @@ func (p *pathParser) advance() {
 	switch {
 	case c == '"':
 		t.kind, t.text = 's', p.quoted()
-	case ascii.IsDigit(c) || c == '.' && start+1 < len(p.text) && ascii.IsDigit(p.text[start+1]):
+	case ascii.IsDigit(c) || (c == '.' && start+1 < len(p.text) && ascii.IsDigit(p.text[start+1])):
 		t.kind, t.text = 'n', p.number()
 	case c == '$' && start+1 < len(p.text) && p.text[start+1] == '"':
 		p.at++
@@ -235,7 +236,8 @@ func (p *pathParser) number() string {
 	}
 	if p.at < len(p.text) && p.text[p.at]|0x20 == 'e' {
 		mark := p.at
-		if p.at++; p.at < len(p.text) && (p.text[p.at] == '+' || p.text[p.at] == '-') {
+		p.at++
+		if p.at < len(p.text) && (p.text[p.at] == '+' || p.text[p.at] == '-') {
 			p.at++
 		}
 		first := p.at
@@ -272,7 +274,8 @@ func (p *pathParser) identifier() string {
 	for p.at < len(p.text) {
 		c := p.text[p.at]
 		if c == '\\' {
-			if b = p.escape(b); p.err != nil {
+			b = p.escape(b)
+			if p.err != nil {
 				return ""
 			}
 			continue
@@ -294,7 +297,8 @@ func (p *pathParser) quoted() string {
 			p.at++
 			return string(b)
 		case '\\':
-			if b = p.escape(b); p.err != nil {
+			b = p.escape(b)
+			if p.err != nil {
 				return ""
 			}
 		default:
@@ -309,7 +313,8 @@ func (p *pathParser) quoted() string {
 // escape reads what follows a backslash.
 func (p *pathParser) escape(b []byte) []byte {
 	start := p.at
-	if p.at += 2; p.at > len(p.text) {
+	p.at += 2
+	if p.at > len(p.text) {
 		p.syntaxErrorNear("unexpected end after backslash", "")
 		return b
 	}
@@ -383,7 +388,8 @@ func (p *pathParser) expect(symbol string) {
 }
 
 func (p *pathParser) item(i pathItem) *pathItem {
-	if p.items++; p.items > maxPathItems {
+	p.items++
+	if p.items > maxPathItems {
 		p.fail(pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded"))
 	}
 	// itemBytes is far more than a pathItem takes, because it also covers the stack frames of the recursive parser. The
@@ -537,7 +543,7 @@ func (p *pathParser) product() *pathItem {
 }
 
 func (p *pathParser) signed() *pathItem {
-	if p.token.kind != 'o' || p.token.text != "+" && p.token.text != "-" {
+	if p.token.kind != 'o' || (p.token.text != "+" && p.token.text != "-") {
 		return p.primary()
 	}
 	i := p.item(pathItem{kind: pathSign, text: p.token.text})
@@ -571,7 +577,8 @@ func (p *pathParser) primary() *pathItem {
 	case t.kind == 'i' && (t.text == "true" || t.text == "false"):
 		i.kind = pathBool
 	case t.kind == 'i' && strings.EqualFold(t.text, "last"):
-		if i.kind = pathLast; p.depth == 0 {
+		i.kind = pathLast
+		if p.depth == 0 {
 			p.fail(pgerror.New(pgerror.Syntax, "LAST is allowed only in array subscripts"))
 		}
 	case t.kind == 'i' && strings.EqualFold(t.text, "exists"):
@@ -583,7 +590,8 @@ func (p *pathParser) primary() *pathItem {
 	case t.raw == "$":
 		i.kind = pathRoot
 	case t.raw == "@":
-		if i.kind = pathCurrent; p.filter == 0 {
+		i.kind = pathCurrent
+		if p.filter == 0 {
 			p.fail(pgerror.New(pgerror.Syntax, "@ is not allowed in root expressions"))
 		}
 	case t.raw == "(":
@@ -638,7 +646,8 @@ func (p *pathParser) member() *pathItem {
 		i := p.item(pathItem{kind: pathDeep, last: deepest})
 		if p.operator("{") {
 			i.first = p.level()
-			if i.last = i.first; p.keyword("to") {
+			i.last = i.first
+			if p.keyword("to") {
 				i.last = p.level()
 			}
 			p.expect("}")

@@ -53,7 +53,7 @@ func QuoteIdentifier(name string) string {
 	plain := name != "" && !ascii.IsDigit(name[0])
 	for i := 0; i < len(name) && plain; i++ {
 		c := name[i]
-		plain = c == '_' || c >= 'a' && c <= 'z' || ascii.IsDigit(c)
+		plain = c == '_' || (c >= 'a' && c <= 'z') || ascii.IsDigit(c)
 	}
 	if plain && !quotedWords[name] {
 		return name

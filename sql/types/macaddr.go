@@ -83,7 +83,7 @@ func parseMacaddr8(text string) (Datum, error) {
 			separator, s = s[0], s[1:]
 		}
 	}
-	if s != "" || len(b) != 6 && len(b) != 8 {
+	if s != "" || (len(b) != 6 && len(b) != 8) {
 		return DNull, invalidInput(Macaddr8, text)
 	}
 	return macaddr8Of(string(b)), nil

@@ -102,7 +102,8 @@ func elementsSize(elems []Datum, depth int) int64 {
 	bytes := DatumBytes * int64(len(elems))
 	for i := range elems {
 		e := &elems[i]
-		if bytes += int64(len(e.S)); e.Ref != nil {
+		bytes += int64(len(e.S))
+		if e.Ref != nil {
 			bytes += refSize(e.Ref, depth)
 		}
 		if depth > shallow {

@@ -117,7 +117,7 @@ func parseNetwork6(text string) (Network, bool) {
 	width := 128
 	if masked {
 		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !ascii.IsDigit(mask[0]) ||
-			mask[0] == '0' && mask != "0" {
+			(mask[0] == '0' && mask != "0") {
 			return Network{}, false
 		}
 	}
@@ -142,7 +142,7 @@ func parseNetwork4(text string, cidr bool) (Network, bool) {
 			}
 			width = width*10 + int(mask[i]-'0')
 		}
-		if mask == "" || width > 32 || !cidr && width/8 > given {
+		if mask == "" || width > 32 || (!cidr && width/8 > given) {
 			return Network{}, false
 		}
 	case !cidr:
@@ -191,7 +191,8 @@ func networkBytes(text string, cidr bool, address *[4]byte) (int, bool) {
 	for part := range strings.SplitSeq(text, ".") {
 		v := 0
 		for i := range len(part) {
-			if v = v*10 + int(part[i]) - '0'; !ascii.IsDigit(part[i]) || v > 255 {
+			v = v*10 + int(part[i]) - '0'
+			if !ascii.IsDigit(part[i]) || v > 255 {
 				return 0, false
 			}
 		}

@@ -90,7 +90,7 @@ func MultiplyNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 		return numericNaN, nil
 	}
 	if isInfinite(a) || isInfinite(b) {
-		if a.Form == apd.Finite && a.Coeff.Sign() == 0 || b.Form == apd.Finite && b.Coeff.Sign() == 0 {
+		if (a.Form == apd.Finite && a.Coeff.Sign() == 0) || (b.Form == apd.Finite && b.Coeff.Sign() == 0) {
 			return numericNaN, nil
 		}
 		return infinityOf(a.Negative != b.Negative), nil
@@ -190,7 +190,7 @@ func ModuloNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 
 // NegateNumeric returns -d.
 func NegateNumeric(d *apd.Decimal) *apd.Decimal {
-	if isNaN(d) || d.Form == apd.Finite && d.Coeff.Sign() == 0 {
+	if isNaN(d) || (d.Form == apd.Finite && d.Coeff.Sign() == 0) {
 		return d
 	}
 	r := &apd.Decimal{Form: d.Form, Negative: !d.Negative, Exponent: d.Exponent}
@@ -211,7 +211,7 @@ func isIntegral(d *apd.Decimal) bool {
 func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	one := apd.New(1, 0)
 	if isNaN(a) || isNaN(b) {
-		if b.Form == apd.Finite && b.Coeff.Sign() == 0 || a.Form == apd.Finite && decimal.Compare(a, one) == 0 {
+		if (b.Form == apd.Finite && b.Coeff.Sign() == 0) || (a.Form == apd.Finite && decimal.Compare(a, one) == 0) {
 			return one, nil
 		}
 		return numericNaN, nil
@@ -220,7 +220,7 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	if isInfinite(a) {
 		signA = decimal.Rank(a)
 	}
-	negativeB := decimal.Rank(b) < 0 || b.Form == apd.Finite && decimal.SignOf(b) < 0
+	negativeB := decimal.Rank(b) < 0 || (b.Form == apd.Finite && decimal.SignOf(b) < 0)
 	if signA == 0 && negativeB {
 		return nil, pgerror.New(pgerror.InvalidArgumentForPower, "zero raised to a negative power is undefined")
 	}

@@ -145,10 +145,14 @@ func splitSignature(ctx *Context, text string) (name string, args []OID, err err
 		part := rest
 		if comma := indexOutsideQuotes(rest, ','); comma < 0 {
 			rest = ""
-		} else if part, rest = rest[:comma], ascii.TrimSpace(rest[comma+1:]); rest == "" {
-			return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a type name")
+		} else {
+			part, rest = rest[:comma], ascii.TrimSpace(rest[comma+1:])
+			if rest == "" {
+				return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a type name")
+			}
 		}
-		if part = ascii.TrimSpace(part); strings.EqualFold(part, "none") {
+		part = ascii.TrimSpace(part)
+		if strings.EqualFold(part, "none") {
 			continue
 		}
 		t, err := parseReg(ctx, Regtype, part)
@@ -178,7 +182,7 @@ func functionsNamed(ctx *Context, name string) (found []*Overload, _ error) {
 	if schema == "" || schema == "pg_catalog" {
 		found = slices.Clone(functionsByName[plain])
 	}
-	if ctx.Session() == nil || schema == "pg_catalog" && len(memberFunctions[plain]) == 0 {
+	if ctx.Session() == nil || (schema == "pg_catalog" && len(memberFunctions[plain]) == 0) {
 		return found, nil
 	}
 	defined, err := ctx.Session().RoutinesNamed(ctx.Statement(), schema, plain)
@@ -349,7 +353,8 @@ func addToLSN(lsn int64, by *apd.Decimal, sign int) (Datum, error) {
 		return DNull, err
 	}
 	if sum.Form == apd.Finite {
-		if sum = decimal.Round(sum, 0); sum.Coeff.IsUint64() && !sum.Negative {
+		sum = decimal.Round(sum, 0)
+		if sum.Coeff.IsUint64() && !sum.Negative {
 			return Int(int64(sum.Coeff.Uint64())), nil
 		}
 	}
@@ -379,7 +384,7 @@ func defineObjects() {
 // digits and underscores.
 func QuoteACLRole(name string) string {
 	if strings.ContainsFunc(name, func(r rune) bool {
-		return r != '_' && (r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r))
+		return r != '_' && (r > unicode.MaxASCII || (!unicode.IsLetter(r) && !unicode.IsDigit(r)))
 	}) {
 		return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
 	}
@@ -411,7 +416,8 @@ func parseACLItem(ctx *Context, text string) (Datum, error) {
 		if strings.HasPrefix(name, `"`) {
 			name = strings.ReplaceAll(name[1:len(name)-1], `""`, `"`)
 		}
-		if roles[i] = QuoteACLRole(name); name == "" && i == 0 { // PUBLIC
+		roles[i] = QuoteACLRole(name)
+		if name == "" && i == 0 { // PUBLIC
 			continue
 		}
 		if _, err := Parse(ctx, Regrole, `"`+strings.ReplaceAll(name, `"`, `""`)+`"`); err != nil {

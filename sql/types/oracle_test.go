@@ -234,7 +234,8 @@ func TestMatchesPostgreSQL(t *testing.T) {
 		v, err := evaluateOracle(ctx, f[0], f[1], f[2], f[3])
 		gotType, got := answerOf(ctx, v, err)
 		if gotType != f[4] || got != f[5] {
-			if differences++; differences <= 100 {
+			differences++
+			if differences <= 100 {
 				t.Errorf("%s %s %q %q\n got %s %s\nwant %s %s", f[0], f[1], f[2], f[3], gotType, got, f[4], f[5])
 			}
 		}

@@ -27,7 +27,7 @@ func (s *Snapshot) Datum() Datum {
 
 // add appends a running transaction, and reports whether it is in range and in order.
 func (s *Snapshot) add(id uint64) bool {
-	if id < s.Minimum || id >= s.Maximum || len(s.Running) > 0 && id < s.Running[len(s.Running)-1] {
+	if id < s.Minimum || id >= s.Maximum || (len(s.Running) > 0 && id < s.Running[len(s.Running)-1]) {
 		return false
 	}
 	if len(s.Running) == 0 || id != s.Running[len(s.Running)-1] {

@@ -102,7 +102,8 @@ func (r *Range) hash(h uint64, subtype *T) uint64 {
 		return mixHash(h, hashNull)
 	}
 	for _, b := range []RangeBound{r.Lower, r.Upper} {
-		if h = mixHash(h, bit(b.Infinite)<<1|bit(b.Inclusive)); !b.Infinite {
+		h = mixHash(h, bit(b.Infinite)<<1|bit(b.Inclusive))
+		if !b.Infinite {
 			h = HashTo(h, subtype, b.Value)
 		}
 	}
@@ -148,7 +149,7 @@ func isDiscrete(t *T) bool { return t.OID == Int4OID || t.OID == Int8OID || t.OI
 
 // nextBound moves a bound to the next value and inverts Inclusive.
 func nextBound(subtype *T, b RangeBound) (RangeBound, error) {
-	if b.Infinite || subtype.OID == DateOID && datetime.IsInfinite(b.Value.I) {
+	if b.Infinite || (subtype.OID == DateOID && datetime.IsInfinite(b.Value.I)) {
 		return b, nil
 	}
 	v, ok := checked.Add(b.Value.I, 1)

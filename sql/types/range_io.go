@@ -21,7 +21,7 @@ func parseRange(ctx *Context, t *T, text string) (Datum, error) {
 		}
 		return RangeOf(&Range{Empty: true}), nil
 	}
-	if s == "" || s[0] != '[' && s[0] != '(' {
+	if s == "" || (s[0] != '[' && s[0] != '(') {
 		return DNull, malformedRange(text, "Missing left parenthesis or bracket.")
 	}
 	lower := RangeBound{Inclusive: s[0] == '['}
@@ -43,12 +43,14 @@ func parseRange(ctx *Context, t *T, text string) (Datum, error) {
 	}
 	upper := RangeBound{Inclusive: rest[0] == ']'}
 	var err error
-	if lower.Infinite = low == nil; !lower.Infinite {
+	lower.Infinite = low == nil
+	if !lower.Infinite {
 		if lower.Value, err = Parse(ctx, t.Subtype, *low); err != nil {
 			return DNull, err
 		}
 	}
-	if upper.Infinite = high == nil; !upper.Infinite {
+	upper.Infinite = high == nil
+	if !upper.Infinite {
 		if upper.Value, err = Parse(ctx, t.Subtype, *high); err != nil {
 			return DNull, err
 		}
@@ -71,7 +73,8 @@ func rangeBoundText(s string) (value *string, rest string, ok bool) {
 			text := string(b)
 			return &text, s[i:], true
 		case c == '\\':
-			if i++; i < len(s) {
+			i++
+			if i < len(s) {
 				b = append(b, s[i])
 			}
 		case c == '"' && quoted && i+1 < len(s) && s[i+1] == '"':
@@ -90,11 +93,13 @@ func appendRange(b []byte, ctx *Context, subtype *T, r *Range) []byte {
 	if r.Empty {
 		return append(b, "empty"...)
 	}
-	if b = append(b, '('); r.Lower.Inclusive {
+	b = append(b, '(')
+	if r.Lower.Inclusive {
 		b[len(b)-1] = '['
 	}
 	b = append(appendRangeBound(b, ctx, subtype, r.Lower), ',')
-	if b = append(appendRangeBound(b, ctx, subtype, r.Upper), ')'); r.Upper.Inclusive {
+	b = append(appendRangeBound(b, ctx, subtype, r.Upper), ')')
+	if r.Upper.Inclusive {
 		b[len(b)-1] = ']'
 	}
 	return b
@@ -133,7 +138,8 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		case len(s) >= 5 && strings.EqualFold(s[:5], "empty"):
 			end = 5
 		case s[0] == '[' || s[0] == '(':
-			if end = rangeLength(s); end < 0 {
+			end = rangeLength(s)
+			if end < 0 {
 				return DNull, malformedMultirange(text, "Unexpected end of input.")
 			}
 		default:
@@ -147,7 +153,8 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		if err := ctx.step(bytes); err != nil {
 			return DNull, err
 		}
-		if s = ascii.TrimSpace(s[end:]); strings.HasPrefix(s, "}") {
+		s = ascii.TrimSpace(s[end:])
+		if strings.HasPrefix(s, "}") {
 			break
 		}
 		if s == "" {

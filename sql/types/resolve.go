@@ -174,7 +174,7 @@ func layOut(o *Overload, n int, argNames []string, variadic bool) *candidate {
 	}
 	parameters := len(o.Args)
 	if variadic {
-		if !o.Variadic && !o.UserDefined || n != parameters {
+		if (!o.Variadic && !o.UserDefined) || n != parameters {
 			return nil
 		}
 		return &candidate{overload: o, args: o.Args}
@@ -274,7 +274,7 @@ func selectCandidate(candidates []*candidate, args []*T) *candidate {
 	}
 	candidates = withMostMatches(candidates, args, func(c *candidate, i int) bool {
 		return args[i].OID != UnknownOID &&
-			(exact(c, i) || c.args[i].Preferred && !isDomain(c.args[i]) && c.args[i].Category == args[i].Category)
+			(exact(c, i) || (c.args[i].Preferred && !isDomain(c.args[i]) && c.args[i].Category == args[i].Category))
 	})
 	if len(candidates) == 1 {
 		return candidates[0]
@@ -348,7 +348,7 @@ func withLiteralCategories(candidates []*candidate, args []*T) []*candidate {
 	for _, c := range candidates {
 		keep := true
 		for i, t := range args {
-			if t.OID == UnknownOID && (c.args[i].Category != categories[i] || preferred[i] && !c.args[i].Preferred) {
+			if t.OID == UnknownOID && (c.args[i].Category != categories[i] || (preferred[i] && !c.args[i].Preferred)) {
 				keep = false
 			}
 		}
@@ -491,8 +491,8 @@ func castAsFunction(name string, from *T) *Bound {
 	}
 	path, entry := findPathway(from, to, ExplicitCast)
 	relabel := path == relabelPathway
-	if !relabel && (path != textPathway || entry.method == 'i') ||
-		path == textPathway && (from.Family == TupleFamily && to.Category == 'S') {
+	if (!relabel && (path != textPathway || entry.method == 'i')) ||
+		(path == textPathway && (from.Family == TupleFamily && to.Category == 'S')) {
 		return nil
 	}
 	cast, ok := FindCast(from, to, ExplicitCast)

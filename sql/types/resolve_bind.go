@@ -173,7 +173,8 @@ func addEvaluation(b *Bound, c *candidate) {
 	pack := func(values []Datum) ([]Datum, bool) {
 		packed := make([]Datum, fixed+1)
 		for i := range fixed {
-			if packed[i] = values[i]; strict && values[i].Null {
+			packed[i] = values[i]
+			if strict && values[i].Null {
 				return nil, false
 			}
 		}

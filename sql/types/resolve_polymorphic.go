@@ -103,7 +103,7 @@ func arrayOfElement(element *T) *T {
 // unmodified returns a type without its modifier. A domain, or an array of one, stays as it is, because the modifier is
 // a part of the domain's definition.
 func unmodified(t *T) *T {
-	if t.Domain != 0 || t.Elem != nil && t.Elem.Domain != 0 {
+	if t.Domain != 0 || (t.Elem != nil && t.Elem.Domain != 0) {
 		return t
 	}
 	return t.WithTypmod(-1)

@@ -16,7 +16,8 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	if b.Order == nil {
 		b.Order = make([]int, len(o.Args))
 		for i := range b.Order {
-			if b.Order[i] = i; i >= len(args) {
+			b.Order[i] = i
+			if i >= len(args) {
 				b.Order[i] = -1
 			}
 		}
@@ -40,14 +41,15 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		return nil, err
 	}
 	for i, from := range b.Order {
-		if from >= 0 && (b.Args[i].OID == AnyOID || b.Args[i].OID == RecordOID && args[from].Family == TupleFamily) {
+		if from >= 0 && (b.Args[i].OID == AnyOID || (b.Args[i].OID == RecordOID && args[from].Family == TupleFamily)) {
 			b.Args[i] = args[from]
 		}
 	}
 	if o.ReturnTypes, err = p.resolveAll(o.ReturnTypes); err != nil {
 		return nil, err
 	}
-	if b.Return = p.resolve(o.Return); b.Return == nil {
+	b.Return = p.resolve(o.Return)
+	if b.Return == nil {
 		return nil, p.undetermined(o.Return)
 	}
 	call := &RoutineCall{Function: o.OID, Args: slices.Clone(b.Args)}
@@ -69,7 +71,8 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 func (p polymorphism) resolveAll(declared []*T) ([]*T, error) {
 	concrete := slices.Clone(declared)
 	for i, d := range declared {
-		if concrete[i] = p.resolve(d); concrete[i] == nil {
+		concrete[i] = p.resolve(d)
+		if concrete[i] == nil {
 			return nil, p.undetermined(d)
 		}
 	}

@@ -176,4 +176,4 @@ func (t *T) ConformValue(d Datum) Datum {
 }
 
 // HasNamedRows reports whether t is a named row type or an array of one.
-func (t *T) HasNamedRows() bool { return t.IsNamedRow() || t.Elem != nil && t.Elem.IsNamedRow() }
+func (t *T) HasNamedRows() bool { return t.IsNamedRow() || (t.Elem != nil && t.Elem.IsNamedRow()) }

@@ -64,10 +64,11 @@ func rowField(s string, i int) (value string, null bool, next int, ok bool) {
 	}
 	var b []byte
 	inQuotes := false
-	for ; i < len(s) && (inQuotes || s[i] != ',' && s[i] != ')'); i++ {
+	for ; i < len(s) && (inQuotes || (s[i] != ',' && s[i] != ')')); i++ {
 		switch c := s[i]; {
 		case c == '\\':
-			if i++; i >= len(s) {
+			i++
+			if i >= len(s) {
 				return "", false, i, false
 			}
 			b = append(b, s[i])

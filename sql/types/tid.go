@@ -73,7 +73,7 @@ func parseTID(text string) (Datum, error) {
 		return DNull, invalidInput(Tid, text)
 	}
 	offset, ok := new(big.Int).SetString(second, 10)
-	if !ok || offset.Sign() < 0 || block != 0 && offset.BitLen() > 16 {
+	if !ok || offset.Sign() < 0 || (block != 0 && offset.BitLen() > 16) {
 		return DNull, invalidInput(Tid, text)
 	}
 	return makeTID(uint32(block), offset.Bytes()), nil

@@ -19,7 +19,7 @@ func FromName(names []string, modifiers []string, arrayDepth int) (*T, error) {
 	t, ok := typesByName[name]
 	if len(names) == 2 && names[0] == StoredMemberTypes {
 		t, ok = memberTypes[name]
-	} else if len(names) > 2 || len(names) == 2 && names[0] != "pg_catalog" {
+	} else if len(names) > 2 || (len(names) == 2 && names[0] != "pg_catalog") {
 		ok = false
 	}
 	if !ok {
@@ -115,7 +115,8 @@ func typmodOfNumbers(t *T, m []int32) (int32, error) {
 		}
 		scale := int32(0)
 		if len(m) == 2 {
-			if scale = m[1]; scale < -1000 || scale > 1000 {
+			scale = m[1]
+			if scale < -1000 || scale > 1000 {
 				return bad("NUMERIC scale %d must be between -1000 and 1000", scale)
 			}
 		}

@@ -195,7 +195,7 @@ func (t *T) WithTypmod(typmod int32) *T {
 
 // Equal reports whether both are the same type with the same modifiers and collation.
 func (t *T) Equal(u *T) bool {
-	return t == u || t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation
+	return t == u || (t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation)
 }
 
 // isPlain reports whether the OID and the modifier fully describe the type.
@@ -206,7 +206,7 @@ func (t *T) isPlain() bool {
 
 // HasDomain reports whether t, its element type or one of its field types is a domain.
 func (t *T) HasDomain() bool {
-	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() ||
+	return t.Domain != 0 || (t.Elem != nil && t.Elem.HasDomain()) ||
 		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
 }
 
@@ -216,7 +216,8 @@ func (t *T) AsDomain(domain *DomainName) *T {
 		return t
 	}
 	c := *t
-	if c.Domain, c.DomainName = 0, domain; domain != nil {
+	c.Domain, c.DomainName = 0, domain
+	if domain != nil {
 		c.Domain = domain.OID
 	}
 	return &c

@@ -41,7 +41,10 @@ func (a *userAccumulator) start(ctx *Context) (err error) {
 }
 
 func (a *userAccumulator) Add(ctx *Context, args []Datum) (err error) {
-	if err := cmp.Or(ctx.Interrupted(), a.start(ctx)); err != nil {
+	if err := ctx.Interrupted(); err != nil {
+		return err
+	}
+	if err := a.start(ctx); err != nil {
 		return err
 	}
 	if !a.of.Transition.CalledOnNull {

@@ -73,7 +73,8 @@ func ParseOptions(n *parser.Copy, text string) (*Format, error) {
 	_, hasQuote := given["quote"]
 	_, hasEscape := given["escape"]
 	if !hasDelimiter {
-		if f.delimiter = '\t'; f.csv {
+		f.delimiter = '\t'
+		if f.csv {
 			f.delimiter = ','
 		}
 	}
@@ -104,7 +105,10 @@ func ParseOptions(n *parser.Copy, text string) (*Format, error) {
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO").
 			WithPosition(parser.Character(text, onError.Position))
 	}
-	return f, cmp.Or(f.check(n.From, hasQuote, hasEscape), f.checkDefault(n.From))
+	if err := f.check(n.From, hasQuote, hasEscape); err != nil {
+		return f, err
+	}
+	return f, f.checkDefault(n.From)
 }
 
 var optionsWithValues = strings.Fields(
@@ -213,7 +217,8 @@ func (f *Format) option(o parser.Option, at int32) error {
 	case "force_null":
 		f.forceNull, f.forceNullAll = o.List, o.Star
 	case "encoding":
-		if f.encoding = charset.Named(o.Value); f.encoding == nil {
+		f.encoding = charset.Named(o.Value)
+		if f.encoding == nil {
 			return pgerror.New(pgerror.InvalidParameterValue,
 				"argument to option \"encoding\" must be a valid encoding name").
 				WithPosition(at)

@@ -99,7 +99,7 @@ func (in *Reader) StopAtNull() { in.stopsAtNull = true }
 // setNull stores NULL in column i of a row.
 func (in *Reader) setNull(row, i int) {
 	in.batch.Columns[i].SetNull(row)
-	in.invalid = in.invalid || in.stopsAtNull && in.columns[i].NotNull
+	in.invalid = in.invalid || (in.stopsAtNull && in.columns[i].NotNull)
 }
 
 // ForgetLines keeps Locate from naming any lines, for an error that does not concern the last batch.
@@ -159,11 +159,12 @@ const maxLineBytes = 1<<30 - 1
 func (in *Reader) ReadAhead(ctx context.Context) bool {
 	for !in.hasMuchData() {
 		var b parsedBatch
-		if b, in.failure = in.parse(ctx); b.rows == nil {
+		b, in.failure = in.parse(ctx)
+		if b.rows == nil {
 			return false
 		}
 		in.ahead, in.batch = append(in.ahead, b), nil
-		if in.invalid || in.closed || in.ended && len(in.data) == 0 {
+		if in.invalid || in.closed || (in.ended && len(in.data) == 0) {
 			break
 		}
 	}
@@ -210,7 +211,8 @@ func (in *Reader) parse(ctx context.Context) (parsedBatch, error) {
 		if !ok {
 			break
 		}
-		if last = in.line; rows == 0 {
+		last = in.line
+		if rows == 0 {
 			first = last
 		}
 		in.parsed += in.rowBytes
@@ -286,7 +288,7 @@ func (in *Reader) reject(cause error, column string, text []byte) error {
 // row returns the fields of the next row, or false at the end of the data.
 func (in *Reader) row() ([]field, bool, error) {
 	for {
-		if in.closed || in.ended && len(in.data) == 0 {
+		if in.closed || (in.ended && len(in.data) == 0) {
 			return nil, false, nil
 		}
 		used, complete, err := in.scanner.scan(in.format, in.data, in.ended)

@@ -24,7 +24,8 @@ type OpenSource func(*catalog.Table, []*catalog.Column) (Source, error)
 // the file would be lost.
 func (in *Reader) Take(ctx context.Context) (*vector.Batch, error) {
 	b, err := in.Next(ctx)
-	if in.batch = nil; err == nil && in.closed {
+	in.batch = nil
+	if err == nil && in.closed {
 		err = in.at(pgerror.New(pgerror.BadCopyFileFormat, `the value \. must be quoted`), in.line, "", nil)
 	}
 	return b, err

@@ -1,8 +1,6 @@
 package copyio
 
 import (
-	"cmp"
-
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -114,7 +112,10 @@ func (w *Writer) charge(bytes int) error {
 	if int64(bytes) <= w.bytes {
 		return nil
 	}
-	return cmp.Or(w.env.Types.Ctx.Err(), w.env.Account.Resize(&w.bytes, int64(bytes)))
+	if err := w.env.Types.Ctx.Err(); err != nil {
+		return err
+	}
+	return w.env.Account.Resize(&w.bytes, int64(bytes))
 }
 
 // appendField appends a field of COPY TO, preceded by a delimiter unless it is the first.
@@ -160,7 +161,7 @@ func (f *Format) appendEscaped(row, value []byte) []byte {
 
 func (f *Format) appendCSV(row, value []byte, column, columns int) []byte {
 	quote := f.forceQuoteAll || marked(f.quotedColumns, column) || string(value) == f.null ||
-		columns == 1 && string(value) == `\.`
+		(columns == 1 && string(value) == `\.`)
 	if !quote {
 		for _, c := range value {
 			if c == f.delimiter || c == f.quote || c == '\n' || c == '\r' {

@@ -49,7 +49,7 @@ func openBucket(u *url.URL) (Store, error) {
 		return nil, invalid("access_key_id and secret_access_key must be given together.")
 	}
 	endpoint, err := url.Parse(cmp.Or(query.Get("endpoint"), "https://s3.amazonaws.com"))
-	if err != nil || endpoint.Scheme != "http" && endpoint.Scheme != "https" || len(endpoint.Path) > 1 {
+	if err != nil || (endpoint.Scheme != "http" && endpoint.Scheme != "https") || len(endpoint.Path) > 1 {
 		return nil, invalid("The endpoint must have the form https://host:port or http://host:port.")
 	}
 	b := &bucket{name: u.Host, prefix: strings.TrimLeft(strings.TrimRight(u.Path, "/")+"/", "/")}

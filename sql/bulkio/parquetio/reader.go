@@ -140,13 +140,15 @@ func (r *reader) readGroup(group parquet.RowGroup) error {
 }
 
 func (r *reader) addRow(row parquet.Row) error {
-	if r.count++; r.batch == nil {
+	r.count++
+	if r.batch == nil {
 		r.batch, r.bytes = vector.NewBatch(r.columnTypes), 0
 	}
 	leaves := 0
 	for leaf, values := range row.Range {
 		c := r.byLeaf[leaf]
-		if leaves++; c == nil {
+		leaves++
+		if c == nil {
 			continue
 		}
 		d, err := c.datum(r.types, values)
@@ -163,7 +165,8 @@ func (r *reader) addRow(row parquet.Row) error {
 	if leaves != len(r.byLeaf) {
 		return fmt.Errorf("row %d lacks columns", r.count)
 	}
-	if r.batch.Length++; r.batch.Length < vector.Size && r.bytes < vector.MaxBytes {
+	r.batch.Length++
+	if r.batch.Length < vector.Size && r.bytes < vector.MaxBytes {
 		return nil
 	}
 	return r.flush()
@@ -171,7 +174,8 @@ func (r *reader) addRow(row parquet.Row) error {
 
 func (r *reader) flush() error {
 	batch := r.batch
-	if r.batch = nil; batch == nil {
+	r.batch = nil
+	if batch == nil {
 		return nil
 	}
 	return r.emit(batch)
@@ -183,7 +187,7 @@ var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 func (c *columnReader) datum(ctx *types.Context, values []parquet.Value) (types.Datum, error) {
 	var text string
 	switch first := values[0]; {
-	case c.elementLevel == 0 && first.IsNull() || first.DefinitionLevel() < c.elementLevel-1:
+	case (c.elementLevel == 0 && first.IsNull()) || first.DefinitionLevel() < c.elementLevel-1:
 		return types.DNull, nil
 	case c.elementLevel == 0:
 		text = c.text(first)

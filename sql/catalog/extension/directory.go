@@ -46,7 +46,7 @@ func ReadDirectory(dir, name string) (Files, error) {
 		}
 		for _, entry := range entries {
 			file, suffix := entry.Name(), filepath.Ext(entry.Name())
-			if !strings.HasPrefix(file, name+"--") || suffix != ".sql" && suffix != ".control" {
+			if !strings.HasPrefix(file, name+"--") || (suffix != ".sql" && suffix != ".control") {
 				continue
 			}
 			if err := files.read(place, file); err != nil {

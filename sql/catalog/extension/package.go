@@ -131,7 +131,7 @@ func (p *Package) add(file, text string) (err error) {
 	version, isControl := strings.CutSuffix(rest, ".control")
 	from, to, isUpdate := strings.Cut(versions, "--")
 	switch {
-	case !isOwn || !isScript && !isControl:
+	case !isOwn || (!isScript && !isControl):
 		return pgerror.Newf(pgerror.InvalidParameterValue,
 			"file %q is neither a script nor a control file of extension %q", file, p.Name)
 	case isControl:
@@ -139,7 +139,10 @@ func (p *Package) add(file, text string) (err error) {
 		return cmp.Or(CheckVersion(version), err)
 	case isUpdate:
 		p.Scripts = append(p.Scripts, Script{from, to})
-		return cmp.Or(CheckVersion(from), CheckVersion(to))
+		if err := CheckVersion(from); err != nil {
+			return err
+		}
+		return CheckVersion(to)
 	}
 	p.Scripts = append(p.Scripts, Script{To: versions})
 	return CheckVersion(versions)

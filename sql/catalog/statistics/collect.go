@@ -126,7 +126,8 @@ func NewCollector(o Options) *Collector {
 
 // step counts a small unit of work, and calls Yield periodically.
 func (c *Collector) step() {
-	if c.steps++; c.steps%256 == 0 && c.options.Yield != nil {
+	c.steps++
+	if c.steps%256 == 0 && c.options.Yield != nil {
 		c.options.Yield()
 	}
 }
@@ -205,7 +206,8 @@ func (c *Collector) sampleRow(values []types.Datum) {
 		}
 	}
 	c.sample = append(c.sample, row)
-	if c.sampleBytes += row.bytes(); c.sampleBytes > maxSampleBytes {
+	c.sampleBytes += row.bytes()
+	if c.sampleBytes > maxSampleBytes {
 		c.Shrink()
 	}
 }
@@ -387,7 +389,7 @@ func (c *Collector) dependency(columns []int, dependent int) float64 {
 			}
 		}
 		g, seen := groups[key]
-		groups[key] = group{value, g.rows + 1, g.mixed || seen && g.value != value}
+		groups[key] = group{value, g.rows + 1, g.mixed || (seen && g.value != value)}
 	}
 	determined := 0
 	for _, g := range groups {

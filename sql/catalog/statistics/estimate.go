@@ -54,7 +54,7 @@ func (c *Column) EqualUnknown() float64 {
 func (c *Column) Below(v types.Datum, inclusive bool) float64 {
 	share := 0.0
 	for i, common := range c.Common {
-		if d := types.Compare(c.Type, common, v); d < 0 || d == 0 && inclusive {
+		if d := types.Compare(c.Type, common, v); d < 0 || (d == 0 && inclusive) {
 			share += c.Shares[i]
 		}
 	}

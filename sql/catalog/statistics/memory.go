@@ -47,7 +47,8 @@ func (t *Table) measure() (bytes int64) {
 // than an equal share lose their least common values and some boundaries of their histograms.
 func (t *Table) Bounded() *Table {
 	n := *t
-	if n.Bytes = t.measure(); n.Bytes <= maxTableBytes {
+	n.Bytes = t.measure()
+	if n.Bytes <= maxTableBytes {
 		return &n
 	}
 	share := maxTableBytes / int64(len(t.Columns)+len(t.Groups))

@@ -244,7 +244,7 @@ func (g *Group) UnmarshalJSON(b []byte) error {
 		return err
 	}
 	*g = Group{Columns: s.Columns, Distinct: s.Distinct, Shares: s.Shares, Dependencies: s.Dependencies}
-	if len(s.Types) != len(s.Columns) || len(s.Common) > 0 && len(s.Common) != len(s.Columns) {
+	if len(s.Types) != len(s.Columns) || (len(s.Common) > 0 && len(s.Common) != len(s.Columns)) {
 		return fmt.Errorf("%d columns of %d types with values of %d", len(s.Columns), len(s.Types), len(s.Common))
 	}
 	for _, oid := range s.Types {

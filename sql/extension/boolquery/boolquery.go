@@ -49,7 +49,8 @@ type parser[T fmt.Stringer] struct {
 }
 
 func (p *parser[T]) accept(c byte) bool {
-	if p.text = strings.TrimLeft(p.text, " "); p.text == "" || p.text[0] != c {
+	p.text = strings.TrimLeft(p.text, " ")
+	if p.text == "" || p.text[0] != c {
 		return false
 	}
 	p.text = p.text[1:]
@@ -86,7 +87,8 @@ func (p *parser[T]) chain(operator byte) (*Node[T], error) {
 }
 
 func (p *parser[T]) primary() (n *Node[T], err error) {
-	if p.depth++; p.depth > 2*maxHeight+1 { // String prints at most a ! and a parenthesis for each level.
+	p.depth++
+	if p.depth > 2*maxHeight+1 { // String prints at most a ! and a parenthesis for each level.
 		return nil, tooDeep()
 	}
 	defer func() { p.depth-- }()

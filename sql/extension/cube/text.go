@@ -72,7 +72,8 @@ type reader struct {
 func (r *reader) advance() {
 	r.rest = strings.TrimLeft(r.rest, " \t\n\r\f\v")
 	r.token = number.FindString(r.rest)
-	if r.isNumber = r.token != ""; !r.isNumber {
+	r.isNumber = r.token != ""
+	if !r.isNumber {
 		_, size := utf8.DecodeRuneInString(r.rest)
 		r.token = r.rest[:size]
 	}

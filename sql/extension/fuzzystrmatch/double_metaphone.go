@@ -73,8 +73,8 @@ func (n *name) sounds() sounds {
 		return n.soundsOfDentals()
 	case c == 'H' && (n.at == 0 || n.vowel(-1)) && n.vowel(1):
 		return both("H", 2)
-	case n.has(0, "LL") && (n.endsAt(2) && n.has(-1, "ILLO,ILLA,ALLE") || n.has(-1, "ALLE") &&
-		(n.has(len(n.text)-2-n.at, "AS,OS") || n.in(len(n.text)-1-n.at, "AO"))): // as in Spanish
+	case n.has(0, "LL") && ((n.endsAt(2) && n.has(-1, "ILLO,ILLA,ALLE")) || (n.has(-1, "ALLE") &&
+		(n.has(len(n.text)-2-n.at, "AS,OS") || n.in(len(n.text)-1-n.at, "AO")))): // as in Spanish
 		return sounds{"L", "", 2}
 	case n.has(-1, "UMB") && (n.endsAt(1) || n.has(2, "ER")):
 		return both("M", 2)
@@ -90,7 +90,7 @@ func (n *name) sounds() sounds {
 		return both("KS", n.span("CX"))
 	case n.has(0, "ZH"):
 		return both("J", 2)
-	case c == 'Z' && (n.has(1, "ZO,ZI,ZA") || n.slavic && n.at > 0 && !n.has(-1, "T")):
+	case c == 'Z' && (n.has(1, "ZO,ZI,ZA") || (n.slavic && n.at > 0 && !n.has(-1, "T"))):
 		return sounds{"S", "TS", n.span("Z")}
 	case c == 'Z':
 		return both("S", n.span("Z"))
@@ -113,7 +113,7 @@ func (n *name) soundsOfC() sounds {
 	case n.has(0, "CC") && !(n.at == 1 && n.begins("M")):
 		if !n.in(2, "IEH") || n.has(2, "HU") {
 			return both("K", 2)
-		} else if n.at == 1 && n.begins("A") || n.has(-1, "UCCEE,UCCES") {
+		} else if (n.at == 1 && n.begins("A")) || n.has(-1, "UCCEE,UCCES") {
 			return both("KS", 3)
 		}
 		return both("X", 3)

@@ -155,7 +155,7 @@ func defineHstoreConstructors(d functions.Definitions) {
 		}
 		keys := a[0].Array()
 		switch {
-		case len(keys.Dims) > 1 || !a[1].Null && len(a[1].Array().Dims) > 1:
+		case len(keys.Dims) > 1 || (!a[1].Null && len(a[1].Array().Dims) > 1):
 			return wrongShape("wrong number of array subscripts")
 		case a[1].Null:
 			return storeOfPairs(len(keys.Elems), func(i int) (_, _ types.Datum) { return keys.Elems[i], types.DNull })
@@ -174,7 +174,8 @@ func defineHstoreConstructors(d functions.Definitions) {
 				return types.DNull, err
 			}
 			return storeOfPairs(len(t.Fields), func(i int) (key, value types.Datum) {
-				if value = values[i]; !value.Null {
+				value = values[i]
+				if !value.Null {
 					value = types.String(t.Fields[i].Type.Text(ctx, value))
 				}
 				return types.String(t.Fields[i].Name), value

@@ -113,7 +113,8 @@ func Decode(encoded string) Store {
 // Lookup is Decode followed by Find.
 func Lookup(encoded, key string) (p Pair, found bool) {
 	for rest := encoded[min(4, len(encoded)):]; rest != "" && len(p.Key) <= len(key); {
-		if p, rest = cutPair(rest); p.Key == key {
+		p, rest = cutPair(rest)
+		if p.Key == key {
 			return p, true
 		}
 	}

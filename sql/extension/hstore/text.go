@@ -13,7 +13,8 @@ func (s Store) AppendText(b []byte) []byte {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		if b = append(appendQuoted(b, p.Key), "=>"...); p.Null {
+		b = append(appendQuoted(b, p.Key), "=>"...)
+		if p.Null {
 			b = append(b, "NULL"...)
 		} else {
 			b = appendQuoted(b, p.Value)
@@ -105,7 +106,7 @@ func (r *reader) word(end byte) (string, error) {
 	quoted := r.accept('"')
 	for ; r.at < len(r.text); r.at++ {
 		switch c := r.text[r.at]; {
-		case quoted && r.accept('"'), !quoted && (isSpace(c) || c == end && len(word) > 0):
+		case quoted && r.accept('"'), !quoted && (isSpace(c) || (c == end && len(word) > 0)):
 			return string(word), nil
 		case r.accept('\\') && r.at == len(r.text):
 			return "", r.unexpected()

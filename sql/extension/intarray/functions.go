@@ -169,7 +169,8 @@ func subarray(list, _ []int64, a []types.Datum) types.Datum {
 	} else if len(a) == 3 && a[2].I > 0 {
 		end = min(start+a[2].I, n)
 	}
-	if start = max(start, 0); start >= end {
+	start = max(start, 0)
+	if start >= end {
 		return integerArray(nil)
 	}
 	return integerArray(list[start:end])

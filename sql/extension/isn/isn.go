@@ -93,7 +93,7 @@ func splitNumber(text string) (body, check string) {
 	body, check = text[:len(text)-1], text[len(text)-1:]
 	digits, isISMN := strings.CutPrefix(body, "M")
 	n := len(digits)
-	hasLength := isISMN && n == 8 || !isISMN && slices.Contains([]int{7, 9, 11, 12}, n)
+	hasLength := (isISMN && n == 8) || (!isISMN && slices.Contains([]int{7, 9, 11, 12}, n))
 	if !hasLength || leadingDigits(digits) < n || !strings.Contains("0123456789X?", check) {
 		return "", ""
 	}
@@ -150,7 +150,7 @@ func (k Kind) Parse(text string, weak func() bool) (Number, error) {
 	switch {
 	case actual != k:
 		return 0, cannotCast(actual, k, text)
-	case given == "?" || given == check && !marked:
+	case given == "?" || (given == check && !marked):
 		return Number(2 * value), nil
 	case marked || weak():
 		return Number(2*value + Corrected), nil

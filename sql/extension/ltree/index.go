@@ -49,7 +49,7 @@ func (c treeCodec) AddTerms(_ *types.Context, terms *access.Terms, v types.Datum
 func (c treeCodec) Supports(operator *types.Overload, operand *types.T) bool {
 	switch operand.Name {
 	case "ltree":
-		return operator.Name == "@>" || operator.Name == "<@" || !c.array && access.IsComparison(operator.Name)
+		return operator.Name == "@>" || operator.Name == "<@" || (!c.array && access.IsComparison(operator.Name))
 	case "lquery", "_lquery", "ltxtquery":
 		return operator.Name == "~" || operator.Name == "?" || operator.Name == "@"
 	}

@@ -117,7 +117,8 @@ func CommonAncestor(paths []string) (string, bool) {
 		if len(labels) == 0 {
 			return "", false
 		}
-		if labels = labels[:len(labels)-1]; i == 0 {
+		labels = labels[:len(labels)-1]
+		if i == 0 {
 			common = labels
 		}
 		n := 0
@@ -138,7 +139,7 @@ func Check(path string) error {
 	r := &reader{kind: "ltree", text: path}
 	for more := path != ""; more; more = r.accept('.') {
 		label := r.label()
-		if label == "" || !r.done() && r.text[r.at] != '.' {
+		if label == "" || (!r.done() && r.text[r.at] != '.') {
 			return r.unexpected()
 		}
 		if err := r.checkLength(label); err != nil {

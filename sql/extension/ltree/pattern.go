@@ -34,7 +34,7 @@ func (w Word) Matches(label string) bool {
 	if w.IgnoreCase {
 		text, label = strings.ToLower(text), strings.ToLower(label)
 	}
-	matches := func(label string) bool { return label == text || w.Prefix && strings.HasPrefix(label, text) }
+	matches := func(label string) bool { return label == text || (w.Prefix && strings.HasPrefix(label, text)) }
 	if !w.ByParts {
 		return matches(label)
 	}
@@ -89,17 +89,20 @@ func ParsePattern(text string) (Pattern, error) {
 }
 
 func (r *reader) item() (item Item, err error) {
-	if item.High = MaxLevels; !r.accept('*') {
+	item.High = MaxLevels
+	if !r.accept('*') {
 		item.Low, item.High, item.Negated = 1, 1, r.accept('!')
 		if item.Words, err = r.words(item.Negated); err != nil {
 			return item, err
 		}
 	}
-	if item.counted = r.accept('{'); !item.counted {
+	item.counted = r.accept('{')
+	if !item.counted {
 		return item, nil
 	}
 	low, written, err := r.number("Low", 0)
-	if item.Low, item.High = low, low; err != nil {
+	item.Low, item.High = low, low
+	if err != nil {
 		return item, err
 	}
 	if r.accept(',') {
@@ -148,7 +151,8 @@ func (r *reader) number(name string, omitted int) (n int, written bool, _ error)
 	if digits == "" {
 		return omitted, false, nil
 	}
-	if n, _ = strconv.Atoi(digits); n > MaxLevels {
+	n, _ = strconv.Atoi(digits)
+	if n > MaxLevels {
 		return 0, true, pgerror.New(pgerror.ProgramLimitExceeded, "lquery syntax error").WithDetail(
 			"%s limit (%d) exceeds the maximum allowed (%d), at character %d.", name, n, MaxLevels, before.position())
 	}
@@ -213,7 +217,8 @@ func (p Pattern) Matches(limiter limit.Limiter, path string) (bool, error) {
 	reached[0] = true
 	for _, item := range p {
 		for n, is := range reached {
-			if before[n+1] = before[n]; is {
+			before[n+1] = before[n]
+			if is {
 				before[n+1]++
 			}
 		}

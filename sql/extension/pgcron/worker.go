@@ -61,14 +61,17 @@ func (w worker) update(ctx context.Context, change func(context.Context, *ledger
 		if err := change(ctx, l); err != nil {
 			return err
 		}
-		return cmp.Or(store(ctx, t, w.key(positionKind), l.position), store(ctx, t, w.key(permitKind), l.permit))
+		if err := store(ctx, t, w.key(positionKind), l.position); err != nil {
+			return err
+		}
+		return store(ctx, t, w.key(permitKind), l.permit)
 	})
 }
 
 func (w worker) attend(ctx context.Context) error {
 	var t task
 	err := w.update(ctx, func(ctx context.Context, l *ledger) (err error) {
-		if t, err = l.readJob(ctx); err != nil || w.retiring && t.schedule != "" {
+		if t, err = l.readJob(ctx); err != nil || (w.retiring && t.schedule != "") {
 			return err
 		}
 		t.attempt, err = l.beginAttempt(ctx, t.schedule)

@@ -15,7 +15,8 @@ func armorChecksum(data string) string {
 	for i := range len(data) {
 		crc ^= uint32(data[i]) << 16
 		for range 8 {
-			if crc <<= 1; crc&(1<<24) != 0 {
+			crc <<= 1
+			if crc&(1<<24) != 0 {
 				crc ^= 0x1864cfb
 			}
 		}
@@ -50,7 +51,8 @@ func splitArmor(text string) (headers []string, body string, _ error) {
 	for block != "" {
 		var line string
 		line, block, _ = strings.Cut(block, "\n")
-		if line = strings.TrimSuffix(line, "\r"); line == "" {
+		line = strings.TrimSuffix(line, "\r")
+		if line == "" {
 			return headers, block, nil
 		}
 		headers = append(headers, line)

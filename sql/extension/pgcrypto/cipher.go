@@ -61,7 +61,7 @@ func newRawCipher(algorithm, key, iv string) (c rawCipher, err error) {
 	name, mode, hasMode := strings.Cut(options[0], "-")
 	name = cmp.Or(cipherAliases[name], name)
 	create := blockCiphers[name]
-	if create == nil || hasMode && mode != "cbc" && mode != "ecb" || padding != "pkcs" && padding != "none" {
+	if create == nil || (hasMode && mode != "cbc" && mode != "ecb") || (padding != "pkcs" && padding != "none") {
 		return c, cannotUse(algorithm, "No such cipher algorithm")
 	}
 	if c.Block, err = create(key); err != nil {
@@ -99,7 +99,7 @@ func Decrypt(algorithm, key, iv, data string) ([]byte, error) {
 		return nil, err
 	}
 	b, size, failed := []byte(data), c.BlockSize(), Failure("decrypt error: Decryption failed")
-	if len(b)%size != 0 || len(b) == 0 && c.padded {
+	if len(b)%size != 0 || (len(b) == 0 && c.padded) {
 		return nil, failed
 	}
 	if c.chained {

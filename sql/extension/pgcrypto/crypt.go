@@ -45,11 +45,13 @@ func GenerateSalt(algorithm string, rounds int) (string, error) {
 		}
 	case "xdes":
 		// An even count would make weak keys easier to recognize.
-		if rounds = cmp.Or(rounds, 725); rounds > 0 && rounds < 1<<24 && rounds%2 == 1 {
+		rounds = cmp.Or(rounds, 725)
+		if rounds > 0 && rounds < 1<<24 && rounds%2 == 1 {
 			return "_" + cryptNumber(uint64(rounds), 4) + cryptNumber(random, 4), nil
 		}
 	case "bf":
-		if rounds = cmp.Or(rounds, 6); rounds >= 4 && rounds <= 31 {
+		rounds = cmp.Or(rounds, 6)
+		if rounds >= 4 && rounds <= 31 {
 			return fmt.Sprintf("$2a$%02d$%s", rounds, bcryptEncoding.EncodeToString(randomBytes(16))), nil
 		}
 	default:

@@ -1,7 +1,6 @@
 package pgcrypto
 
 import (
-	"cmp"
 	"crypto/rand"
 	"strings"
 	"unicode"
@@ -61,7 +60,8 @@ func definePGP(d functions.Definitions) {
 		define := func(name, arguments string, request func(a []types.Datum) Request) {
 			d.Scalar(name+suffix+"("+arguments+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				r := request(a)
-				if r.Data, r.Text = a[0].S, plain == "text"; strings.HasSuffix(name, "encrypt") {
+				r.Data, r.Text = a[0].S, plain == "text"
+				if strings.HasSuffix(name, "encrypt") {
 					return bytesResult(EncryptMessage(ctx, r))
 				}
 				content, err := DecryptMessage(ctx, r)
@@ -121,7 +121,10 @@ func armorHeaders(keys, values *types.Array) (headers []Header, _ error) {
 		return nil, pgerror.New(pgerror.ArraySubscriptError, "mismatched array dimensions")
 	}
 	for i, key := range keys.Elems {
-		if err := cmp.Or(checkArmorHeader("key", key), checkArmorHeader("value", values.Elems[i])); err != nil {
+		if err := checkArmorHeader("key", key); err != nil {
+			return nil, err
+		}
+		if err := checkArmorHeader("value", values.Elems[i]); err != nil {
 			return nil, err
 		}
 		headers = append(headers, Header{Key: key.S, Value: values.Elems[i].S})

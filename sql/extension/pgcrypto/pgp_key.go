@@ -66,7 +66,8 @@ func readPublicPart(body *fields) (*subkey, error) {
 	if count == 0 {
 		return nil, Failure("Unknown public-key encryption algorithm")
 	}
-	if k.public = body.integers(count); k.public == nil {
+	k.public = body.integers(count)
+	if k.public == nil {
 		return nil, corrupt()
 	}
 	whole = whole[:len(whole)-len(body.rest)]
@@ -202,7 +203,7 @@ func (k *subkey) readSessionKey(body *fields) (*sessionKey, error) {
 	switch {
 	case version != 3 || body.short:
 		return nil, corrupt()
-	case !bytes.Equal(id, k.id) && !isAnyKey(id) ||
+	case (!bytes.Equal(id, k.id) && !isAnyKey(id)) ||
 		(algorithm == elGamalAlgorithm) != (k.algorithm == elGamalAlgorithm):
 		return nil, Failure("Wrong key")
 	}

@@ -100,7 +100,8 @@ func symmetricSessionKeyPacket(limiter limit.Limiter, o *options, password strin
 func (o *options) literalPacket(r Request) []byte {
 	format, data := byte('b'), r.Data
 	if r.Text {
-		if format = 't'; o.unicode {
+		format = 't'
+		if o.unicode {
 			format = 'u'
 		}
 		if o.convertCRLF {
@@ -198,7 +199,7 @@ func decryptPacket(key sessionKey, body *fields, protected bool) ([]byte, error)
 		return nil, err
 	}
 	prefix, digest := block.BlockSize()+2, crypto.SHA1.Size()
-	if protected && (body.byte() != 1 || len(body.rest) < prefix+2+digest) || len(body.rest) < prefix {
+	if (protected && (body.byte() != 1 || len(body.rest) < prefix+2+digest)) || len(body.rest) < prefix {
 		return nil, corrupt()
 	}
 	data, end, valid := body.rest, len(body.rest), 1

@@ -58,11 +58,13 @@ func (o *options) set(name, value string) error {
 	case flag != nil:
 		*flag = n != 0
 	case cipher != nil:
-		if *cipher = cipherNumbers[value]; *cipher == 0 {
+		*cipher = cipherNumbers[value]
+		if *cipher == 0 {
 			return Failure("Unsupported cipher algorithm")
 		}
 	case name == "s2k-digest-algo":
-		if o.derivation.hash = hashNumbers[value]; o.derivation.hash == 0 {
+		o.derivation.hash = hashNumbers[value]
+		if o.derivation.hash == 0 {
 			return Failure("Unsupported digest algorithm")
 		}
 	case name == "s2k-mode" && (n == simpleDerivation || n == saltedDerivation || n == iteratedDerivation):

@@ -176,7 +176,8 @@ type keyDerivation struct {
 func hashedBytes(count byte) int { return (16 + int(count&15)) << (count>>4 + 6) }
 
 func (f *fields) keyDerivation() (d keyDerivation, _ error) {
-	if d.mode, d.hash = f.byte(), f.byte(); d.mode == 2 || d.mode > iteratedDerivation {
+	d.mode, d.hash = f.byte(), f.byte()
+	if d.mode == 2 || d.mode > iteratedDerivation {
 		return d, Failure("Bad S2K mode")
 	}
 	if d.mode != simpleDerivation {
@@ -189,7 +190,8 @@ func (f *fields) keyDerivation() (d keyDerivation, _ error) {
 }
 
 func (d keyDerivation) appendTo(b []byte) []byte {
-	if b = append(append(b, d.mode, d.hash), d.salt...); d.mode == iteratedDerivation {
+	b = append(append(b, d.mode, d.hash), d.salt...)
+	if d.mode == iteratedDerivation {
 		b = append(b, d.count)
 	}
 	return b

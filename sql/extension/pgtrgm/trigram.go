@@ -61,7 +61,8 @@ func EachTrigram(limiter limit.Limiter, text string, atStart, atEnd bool, visit 
 	known := 0 // the number of characters at the end of window that belong to the current word or its padding
 	push := func(r rune) {
 		window[0], window[1], window[2] = window[1], window[2], r
-		if known++; known < 3 {
+		known++
+		if known < 3 {
 			return
 		}
 		if window[0]|window[1]|window[2] < utf8.RuneSelf {
@@ -151,7 +152,8 @@ func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 			}
 		}
 		if t := e.trigrams[i]; e.last[t] == i {
-			if shorter.distinct--; e.wanted[t] {
+			shorter.distinct--
+			if e.wanted[t] {
 				shorter.common--
 			}
 		}
@@ -177,20 +179,22 @@ func WordSimilarity(limiter limit.Limiter, word, text string, strict bool) (floa
 		e.wanted[t] = true
 	}
 	trigrams, begins, ends := wordTrigrams(limiter, text)
-	if e.trigrams = trigrams; strict {
+	e.trigrams = trigrams
+	if strict {
 		e.from = 0
 	}
 	best := float32(0)
 	for i, t := range trigrams {
 		if e.from >= 0 || e.wanted[t] {
 			if _, ok := e.last[t]; !ok {
-				if e.distinct++; e.wanted[t] {
+				e.distinct++
+				if e.wanted[t] {
 					e.common++
 				}
 			}
 			e.last[t] = i
 		}
-		if strict && !ends[i] || !strict && !e.wanted[t] {
+		if (strict && !ends[i]) || (!strict && !e.wanted[t]) {
 			continue
 		}
 		if e.from < 0 {

@@ -131,7 +131,7 @@ func (s *search) HasReadEnough(farthest float64) bool {
 		}
 	}
 	patience := s.effort * (lastUseful + math.Sqrt(float64(len(s.partitions)))/4)
-	return s.IsExhausted() || s.read >= s.least && occupied >= lastUseful+patience
+	return s.IsExhausted() || (s.read >= s.least && occupied >= lastUseful+patience)
 }
 
 func (s *search) NextPartition() *access.Span {

@@ -43,7 +43,7 @@ func (t *trainer) Add(ctx *types.Context, row []types.Datum) error {
 	}
 	p := t.index.point(v)
 	const longest = 1e17 // Beyond it, distances could overflow.
-	if p == nil || largestMagnitude(p) > longest || len(t.sample) > 0 && len(p) != len(t.sample[0]) {
+	if p == nil || largestMagnitude(p) > longest || (len(t.sample) > 0 && len(p) != len(t.sample[0])) {
 		return nil
 	}
 	t.vectors++

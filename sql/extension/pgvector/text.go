@@ -126,7 +126,10 @@ func (p parser) sparse() (v Vector, _ error) {
 	})
 	rest, ok := strings.CutPrefix(trim(rest), "/")
 	if !ok {
-		return v, cmp.Or(err, p.invalid("Unexpected end of input."))
+		if err != nil {
+			return v, err
+		}
+		return v, p.invalid("Unexpected end of input.")
 	}
 	junk := strings.TrimLeft(trim(rest), "+-0123456789")
 	v.Dimensions, err = p.integer(strings.TrimSuffix(rest, junk))

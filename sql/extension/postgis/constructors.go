@@ -76,7 +76,10 @@ func shapesOf(datums []datum) (all []shape, err error) {
 	for _, d := range datums {
 		if !d.Null {
 			first = cmp.Or(first, spatial.HeaderOf(d.S))
-			all, err = append(all, spatial.Decode(d.S)), cmp.Or(err, checkSameSRID(first, spatial.HeaderOf(d.S)))
+			all = append(all, spatial.Decode(d.S))
+			if err == nil {
+				err = checkSameSRID(first, spatial.HeaderOf(d.S))
+			}
 		}
 	}
 	return all, err
@@ -95,7 +98,13 @@ func makePolygon(datums []datum) (shape, error) {
 		return shape{}, spatial.Invalid("the rings of a polygon must be lines")
 	}
 	polygon := rings[0].New(spatial.Polygon, rings...)
-	return polygon, cmp.Or(err, checkSameLayout(rings), polygon.CheckPaths())
+	if err != nil {
+		return polygon, err
+	}
+	if err := checkSameLayout(rings); err != nil {
+		return polygon, err
+	}
+	return polygon, polygon.CheckPaths()
 }
 
 func collect(c call, all []shape) (datum, error) {

@@ -108,7 +108,7 @@ func extract(c call) (datum, error) {
 	switch {
 	case c.int(1) < 0 || c.int(1) > int(spatial.Polygon):
 		return invalid("only point, linestring and polygon may be extracted")
-	case g.Kind == kind || c.int(1) == 0 && len(g.Parts) == 0:
+	case g.Kind == kind || (c.int(1) == 0 && len(g.Parts) == 0):
 		return c.args[0], nil
 	case g.Kind.IsCollection():
 		return c.result(g.New(kind.Multi(), g.Elements(kind)...))
@@ -137,7 +137,10 @@ func defineVertexEditors(r *registry) {
 	r.function("st_addpoint(geom1 geometry, geom2 geometry, int4) geometry", add, anySRID)
 	r.function("st_removepoint(geometry, int4) geometry", func(c call) (datum, error) {
 		g, err := replace(c, c.int(1), 1)
-		return c.built(g, cmp.Or(err, g.CheckPaths()))
+		if err == nil {
+			err = g.CheckPaths()
+		}
+		return c.built(g, err)
 	})
 	r.function("st_setpoint(geometry, int4, geometry) geometry", func(c call) (datum, error) {
 		v, err := c.point(2)

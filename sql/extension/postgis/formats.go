@@ -34,7 +34,10 @@ func (r *registry) reader(prefixes, suffix, input string, eval func(call) (datum
 func readKind(kind spatial.Kind, parse func(string) (shape, error)) func(call) (datum, error) {
 	return func(c call) (datum, error) {
 		g, err := parse(c.text(0))
-		if err := cmp.Or(err, g.CheckPaths()); err != nil || kind != spatial.AnyKind && g.Kind != kind {
+		if err == nil {
+			err = g.CheckPaths()
+		}
+		if err != nil || (kind != spatial.AnyKind && g.Kind != kind) {
 			return fail(err)
 		}
 		return c.withSRID(g, 1)
@@ -211,7 +214,7 @@ func defineOutput(r *registry) {
 	r.function("st_geohash(geom geo, maxchars int4=0) text", toGeohash)
 	r.function("st_asencodedpolyline(geom geometry, nprecision int4=5) text", func(c call) (datum, error) {
 		g := c.shape(0)
-		if g.SRID != spatial.WGS84 || g.Kind != spatial.LineString && g.Kind != spatial.MultiPoint || !g.IsFinite() {
+		if g.SRID != spatial.WGS84 || (g.Kind != spatial.LineString && g.Kind != spatial.MultiPoint) || !g.IsFinite() {
 			return invalid("an encoded polyline requires a LineString or MultiPoint with SRID 4326")
 		}
 		var pairs [][]float64
@@ -254,7 +257,7 @@ func asGeoJSON(c call) (datum, error) {
 	const withBox, shortCRS, longCRS, unusualCRS = 1, 2, 4, 8
 	g, options := c.shape(0), c.int(2)
 	w := spatial.GeoJSON{Digits: c.int(1), Box: options&withBox != 0}
-	if options&(shortCRS|longCRS) != 0 || options&unusualCRS != 0 && g.SRID != spatial.WGS84 {
+	if options&(shortCRS|longCRS) != 0 || (options&unusualCRS != 0 && g.SRID != spatial.WGS84) {
 		w.CRS = crsName(g.SRID, options&longCRS != 0)
 	}
 	return text(string(w.Append(nil, g)))
@@ -341,7 +344,7 @@ func asGML(c call) (datum, error) {
 	w.HasID = c.has(4) && !isGeography
 	w.OmitDimension, w.PlainLines, w.Envelope = options&omitDimension != 0, options&plainLines != 0,
 		options&onlyBox != 0
-	if w.Version == 3 && (options&latitudeFirst != 0 || isGeography && options&longCRS != 0) {
+	if w.Version == 3 && (options&latitudeFirst != 0 || (isGeography && options&longCRS != 0)) {
 		g = g.Map(flip)
 	}
 	if err := reserveMarkup(c, w.Prefix); err != nil {

@@ -75,8 +75,10 @@ func defineMeasures(r *registry) {
 	r.function("st_closestpoint,st_shortestline"+twoGeometries+") geometry",
 		ofPair(func(c call, a, b shape) (datum, error) {
 			pair, err := planar.Nearest(c.ctx, planar.NewOperand(a), planar.NewOperand(b), 0)
-			return c.built(connection(c, a, pair.From, pair.To),
-				cmp.Or(err, planar.CheckCoordinates(a.NewCollection(a, b))))
+			if err == nil {
+				err = planar.CheckCoordinates(a.NewCollection(a, b))
+			}
+			return c.built(connection(c, a, pair.From, pair.To), err)
 		}))
 	r.function("st_maxdistance"+twoGeometries+") float8", ofPair(func(c call, a, b shape) (datum, error) {
 		pair, err := planar.Farthest(c.ctx, a, b)
@@ -111,7 +113,7 @@ func similarity(measure func(l limit.Limiter, a, b shape) (float64, error)) func
 	return ofPair(func(c call, a, b shape) (datum, error) {
 		both := a.NewCollection(a, b)
 		err := planar.CheckCoordinates(both)
-		if c.float(2) > 1 || c.has(2) && c.float(2) <= 0 && c.Name == "st_hausdorffdistance" {
+		if c.float(2) > 1 || (c.has(2) && c.float(2) <= 0 && c.Name == "st_hausdorffdistance") {
 			return invalid("the fraction must be between 0 and 1")
 		}
 		if err == nil && c.float(2) > 0 {

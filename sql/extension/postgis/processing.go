@@ -87,7 +87,9 @@ func defineProcessing(r *registry) {
 func boundingCircle(c call, g shape) (shape, error) {
 	corners := 4 * c.int(1)
 	center, radius, err := planar.BoundingCircle(c.ctx, g)
-	err = cmp.Or(err, c.ctx.Reserve(int64(corners)*spatial.VertexBytes))
+	if err == nil {
+		err = c.ctx.Reserve(int64(corners) * spatial.VertexBytes)
+	}
 	switch {
 	case err != nil || g.IsEmpty():
 		return g.Flat().New(spatial.Point), err
@@ -149,7 +151,7 @@ func defineSimplification(r *registry) {
 	r.function("st_simplify(geometry, float8, bool=false) geometry", func(c call) (datum, error) {
 		g := c.shape(0)
 		simple, err := planar.Simplify(c.ctx, g, c.float(1), c.flag(2))
-		if err != nil || simple.IsEmpty() && !g.IsEmpty() {
+		if err != nil || (simple.IsEmpty() && !g.IsEmpty()) {
 			return fail(err)
 		}
 		return c.result(simple)

@@ -105,11 +105,14 @@ func (t *tileBuilder) Add(ctx *types.Context, args []datum) error {
 	for i, v := range values {
 		if i == idPosition && !v.Null {
 			id = v.I
-		} else if i != position && !v.Null {
-			err = cmp.Or(err, t.tag(ctx, fields[i], v))
+		} else if i != position && !v.Null && err == nil {
+			err = t.tag(ctx, fields[i], v)
 		}
 	}
-	return cmp.Or(err, t.layer.Add(spatial.Decode(values[position].S), id))
+	if err != nil {
+		return err
+	}
+	return t.layer.Add(spatial.Decode(values[position].S), id)
 }
 
 func isInteger(t *types.T) bool {

@@ -93,7 +93,10 @@ func parseSpatial(ctx *types.Context, t *types.T, text string) (types.Datum, err
 // receiveSpatial reads the binary form of a geometry or geography.
 func receiveSpatial(ctx *types.Context, t *types.T, b string) (types.Datum, error) {
 	g, err := spatial.ParseWKB(b)
-	return spatialDatum(ctx, t, g, cmp.Or(err, g.CheckPaths()))
+	if err == nil {
+		err = g.CheckPaths()
+	}
+	return spatialDatum(ctx, t, g, err)
 }
 
 func spatialDatum(ctx *types.Context, t *types.T, g spatial.Geometry, err error) (types.Datum, error) {

@@ -1,7 +1,6 @@
 package tablefunc
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -40,10 +39,14 @@ func (t *resultTable) addRow() error {
 // set sets a column of the last row.
 func (t *resultTable) set(column int, text types.Datum) (err error) {
 	value := &t.Rows[len(t.Rows)-1][column]
-	if *value = text; !text.Null {
+	*value = text
+	if !text.Null {
 		*value, err = types.Parse(t.ctx, t.columns[column].Type, text.S)
 	}
-	return cmp.Or(err, t.ctx.ReserveFor(*value, &t.bytes))
+	if err != nil {
+		return err
+	}
+	return t.ctx.ReserveFor(*value, &t.bytes)
 }
 
 func defineTableFunctions(d functions.Definitions) {
@@ -93,11 +96,15 @@ func crosstabByPosition(ctx *types.Context, row *types.T, a []types.Datum) (type
 		}
 		if next := textOf(ctx, source[0].Type, values[0]); t.Rows == nil || next != name {
 			name, filled = next, 0
-			if err := cmp.Or(t.addRow(), t.set(0, name)); err != nil {
+			if err := t.addRow(); err != nil {
+				return err
+			}
+			if err := t.set(0, name); err != nil {
 				return err
 			}
 		}
-		if filled++; filled < len(t.columns) {
+		filled++
+		if filled < len(t.columns) {
 			return t.set(filled, textOf(ctx, source[2].Type, values[2]))
 		}
 		return nil
@@ -243,7 +250,7 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 	for i := 0; i < len(h.columns) && err == nil; i++ {
 		err = h.set(i, texts[i])
 	}
-	if err != nil || h.maxDepth > 0 && level >= h.maxDepth {
+	if err != nil || (h.maxDepth > 0 && level >= h.maxDepth) {
 		return err
 	}
 	if err := limit.CheckStack(); err != nil {
@@ -255,7 +262,7 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 		}
 		for i, name := range []string{"key", "parent key"} {
 			if have, want := source[i].Type, h.columns[i].Type; have.OID != want.OID ||
-				want.Typmod >= 0 && have.Typmod != want.Typmod {
+				(want.Typmod >= 0 && have.Typmod != want.Typmod) {
 				return invalidReturnType("connectby", "Source %[1]s type %[2]s does not match return %[1]s type %[3]s.",
 					name, have, want)
 			}

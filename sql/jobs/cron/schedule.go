@@ -146,7 +146,7 @@ func (f *field) parse(text string, low, high int, names []string) bool {
 			stride = "1"
 		}
 		step, err := strconv.ParseUint(stride, 10, 8)
-		if err != nil || step == 0 || int(step) > high || hasStep && !isRange {
+		if err != nil || step == 0 || int(step) > high || (hasStep && !isRange) {
 			return false
 		}
 		if first < low || last < first || last > high {
@@ -208,7 +208,7 @@ func (s *Schedule) hasDay(wall time.Time) bool {
 	if !s.month.has(int(wall.Month())) {
 		return false
 	}
-	day := s.day.has(wall.Day()) || s.lastDay && wall.AddDate(0, 0, 1).Day() == 1
+	day := s.day.has(wall.Day()) || (s.lastDay && wall.AddDate(0, 0, 1).Day() == 1)
 	weekday := s.weekday.has(int(wall.Weekday()))
 	if s.day.star || s.weekday.star {
 		return day && weekday

@@ -151,7 +151,7 @@ func (b *binder) convertOperands(
 	}
 	// MySQL computes with 64-bit integers and doubles. Casting the last operand to that type is enough to select an
 	// operator with a 64-bit result.
-	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
+	if last := len(operands) - 1; (class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID) ||
 		operands[last].Type().OID == types.Float4OID {
 		operands[last], err = b.Cast(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
 	}

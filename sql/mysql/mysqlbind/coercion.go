@@ -46,7 +46,8 @@ func (b *binder) typeAutoParameter(x plan.Scalar) (plan.Scalar, error) {
 // convert converts x to a type class. If x is already in that class, it keeps its type, provided that the operators
 // accept it.
 func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err error) {
-	if x = b.WithInferredType(x); to.IsNumber() {
+	x = b.WithInferredType(x)
+	if to.IsNumber() {
 		if x, err = b.MemberNumber(x); err != nil {
 			return nil, err
 		}
@@ -71,7 +72,7 @@ func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err
 // isStringLiteral reports whether x is untyped, or is a text parameter without a collation.
 func isStringLiteral(x plan.Scalar) bool {
 	_, isParameter := x.(*plan.Parameter)
-	return isUnknown(x) || isParameter && plan.IsText(x.Type()) && x.Type().Collation.IsDefault()
+	return isUnknown(x) || (isParameter && plan.IsText(x.Type()) && x.Type().Collation.IsDefault())
 }
 
 // Literal gives a string literal the case-insensitive collation that MySQL uses for strings which do not come
@@ -117,7 +118,7 @@ func (b *binder) Comparands(left, right plan.Scalar) (l, r plan.Scalar, err erro
 			x.Fields[i], y.Fields[i], err = b.Comparands(x.Fields[i], y.Fields[i])
 		}
 		return &x, &y, err
-	case bind.IsTypeless(left) || isUnknown(left) && !isUnknown(right):
+	case bind.IsTypeless(left) || (isUnknown(left) && !isUnknown(right)):
 		r, l, err = b.coerceComparedValues(right, left)
 		return l, r, err
 	}

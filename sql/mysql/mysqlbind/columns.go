@@ -33,7 +33,7 @@ func (b *binder) Store(v plan.Scalar, c *catalog.Column, tolerant bool, at parse
 	if err != nil {
 		return nil, err
 	}
-	if t == nil || !tolerant && mysqltypes.CanUseAssignmentCast(t, v.Type(), c.Type) {
+	if t == nil || (!tolerant && mysqltypes.CanUseAssignmentCast(t, v.Type(), c.Type)) {
 		return b.Assign(v, c, at)
 	}
 	if v, err = b.typeAutoParameter(v); err != nil {
@@ -148,7 +148,8 @@ func (b *binder) rowChanges(old []plan.TableColumn, set []plan.ColumnValue) plan
 	var pairs []plan.Scalar
 	var plain []*types.T
 	for _, v := range set {
-		if v.Value = withoutLastInsertID(v.Value); plan.IsVolatile(v.Value) {
+		v.Value = withoutLastInsertID(v.Value)
+		if plan.IsVolatile(v.Value) {
 			return plan.BoolConstant(true)
 		}
 		before := b.Variable(plan.FindColumn(old, v.Column))
@@ -157,7 +158,7 @@ func (b *binder) rowChanges(old []plan.TableColumn, set []plan.ColumnValue) plan
 	return plan.InternalCall("changes", 'i', types.Boolean, pairs,
 		func(_ *types.Context, values []types.Datum) (types.Datum, error) {
 			for i, t := range plain {
-				if x, y := values[2*i], values[2*i+1]; x.Null != y.Null || !x.Null && types.Compare(t, x, y) != 0 {
+				if x, y := values[2*i], values[2*i+1]; x.Null != y.Null || (!x.Null && types.Compare(t, x, y) != 0) {
 					return types.Bool(true), nil
 				}
 			}

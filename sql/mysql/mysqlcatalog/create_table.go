@@ -70,7 +70,7 @@ func columnDefinition(c *catalog.Column, tableCollation string) string {
 	}
 	add(d.Generated != "", "GENERATED ALWAYS AS ("+d.Generated+") STORED")
 	add(c.NotNull, "NOT NULL")
-	add(d.Default != "" || !c.NotNull && d.Generated == "", "DEFAULT "+cmp.Or(d.Default, "NULL"))
+	add(d.Default != "" || (!c.NotNull && d.Generated == ""), "DEFAULT "+cmp.Or(d.Default, "NULL"))
 	if d.OnUpdate {
 		words = append(words, "ON UPDATE "+currentTimestamp(c))
 	}
@@ -90,7 +90,8 @@ func keyDefinition(t *catalog.Table, ix *catalog.Index) string {
 	parts := make([]string, len(ix.Columns))
 	for i, part := range ix.Columns {
 		c := t.Column(part.Column)
-		if parts[i] = quoted(c.Spelling()); c.Computed != "" {
+		parts[i] = quoted(c.Spelling())
+		if c.Computed != "" {
 			parts[i] = "(" + string(c.Computed) + ")"
 		}
 		if part.Descending {

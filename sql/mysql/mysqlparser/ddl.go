@@ -353,7 +353,7 @@ var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{
 }
 
 func (t *tableDefinition) foreignKey(k *ast.Constraint) {
-	t.refuseIf(k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple || k.IfNotExists, formatNode(k))
+	t.refuseIf((k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple) || k.IfNotExists, formatNode(k))
 	referenced := t.tableName(k.Refer.Table)
 	if referenced.Schema == "" {
 		referenced.Schema = t.name.Schema
@@ -398,7 +398,8 @@ func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 	if len(a.commands) > 0 {
 		list = append(list, a.alter(a.commands...))
 	}
-	if list = slices.Concat(list, a.after(), a.last); len(list) == 0 {
+	list = slices.Concat(list, a.after(), a.last)
+	if len(list) == 0 {
 		return &parser.Maintenance{Tag: "ALTER TABLE", Tables: []parser.TableName{a.name}}
 	}
 	return ddlBatch("ALTER TABLE", list...)

@@ -74,7 +74,8 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) declaration
 
 // checked fills in a type's default length, and fails if its length, scale or members are invalid.
 func (l *lowering) checked(column string, t declaration.Type) declaration.Type {
-	if t.Length = max(t.Length, 0); t.Name == "decimal" && t.Length == 0 {
+	t.Length = max(t.Length, 0)
+	if t.Name == "decimal" && t.Length == 0 {
 		t.Length = 10
 	}
 	if err := mysqltypes.Validate(&t, column); err != nil {
@@ -210,7 +211,8 @@ func (t *tableDefinition) generation(column string, g generatedColumn) parser.Ex
 // column. MySQL allows such references, but Cairn, like PostgreSQL, does not.
 func (l *lowering) inline(g generatedColumn) parser.Expression {
 	const most = 1000
-	if l.inlined++; l.inlined > most {
+	l.inlined++
+	if l.inlined > most {
 		l.fail(tooComplex())
 	}
 	return castTo(g.storage, Converted(l.expression(g.expression), g.declared))
@@ -285,9 +287,10 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 		l.fail(invalidDefault(c.Name))
 		return null
 	}
-	if c.Declared.Default = mysqltypes.Quote(
+	c.Declared.Default = mysqltypes.Quote(
 		strings.ToValidUTF8(mysqltypes.TextOf(plain, storage, d), "?"),
-	); storage.OID == types.BitOID {
+	)
+	if storage.OID == types.BitOID {
 		c.Declared.Default = "b'" + cmp.Or(strings.TrimLeft(d.S, "0"), "0") + "'"
 	}
 	return stringConstant(storage.Text(plain, d))

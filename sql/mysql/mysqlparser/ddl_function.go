@@ -106,7 +106,7 @@ func (l *lowering) createFunction() parser.Node {
 	for i, c := range table.Cols {
 		t := l.columnType(c.Name.Name.L, c.Tp)
 		isBinary := mysqltypes.Storage(&t).IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
-		l.refuseIf(len(c.Options) > 0 || c.Tp.GetCollate() != "" && mysqltypes.Storage(&t).IsCollatable() || isBinary,
+		l.refuseIf(len(c.Options) > 0 || (c.Tp.GetCollate() != "" && mysqltypes.Storage(&t).IsCollatable()) || isBinary,
 			"a collation or an attribute of a stored function's parameter or result")
 		l.refuseIf(t.Name == "bit", "a stored function with a parameter or a result of the type BIT")
 		if i == 0 {

@@ -235,7 +235,7 @@ func (l *lowering) subquery(
 func (l *lowering) like(subject parser.Expression, x *ast.PatternLikeOrIlikeExpr) parser.Expression {
 	l.refuseIf(!x.IsLike, "ILIKE")
 	out := call("like", l.at(x), subject, l.expression(x.Pattern))
-	if x.Escape != '\\' || l.mode&mysqltypes.NoBackslashEscapes != 0 && !x.EscapeExplicit {
+	if x.Escape != '\\' || (l.mode&mysqltypes.NoBackslashEscapes != 0 && !x.EscapeExplicit) {
 		out.Arguments = append(out.Arguments, stringConstant(strings.Trim(string(rune(x.Escape)), "\x00\\")))
 	}
 	return out

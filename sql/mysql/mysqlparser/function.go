@@ -61,7 +61,7 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	switch {
 	case function == mysqltypes.DeclaredFunction:
 		return l.declaredCall(x)
-	case x.Schema.O != "" || !isSpecial && !isBuiltIn(function) && function != ast.JSONMemberOf:
+	case x.Schema.O != "" || (!isSpecial && !isBuiltIn(function) && function != ast.JSONMemberOf):
 		return &parser.Call{
 			Position: at, Names: qualified(x.Schema, x.FnName), Arguments: l.expressions(x.Args), PrefersStored: true,
 		}
@@ -162,7 +162,7 @@ func (l *lowering) shift(how string, at parser.Position, moment, amount, unit as
 	switch {
 	case !ok:
 		l.failAt(unit, pgerror.New(pgerror.Syntax, "syntax error: INTERVAL is missing"))
-	case in.Unit >= ast.TimeUnitDay && in.Unit <= ast.TimeUnitYear || in.Unit == ast.TimeUnitYearMonth:
+	case (in.Unit >= ast.TimeUnitDay && in.Unit <= ast.TimeUnitYear) || in.Unit == ast.TimeUnitYearMonth:
 		how += "_days"
 	default:
 		how += "_seconds"
@@ -260,8 +260,10 @@ func (l *lowering) aggregate(
 	function string, at parser.Position, arguments []ast.ExprNode, distinct bool, order *ast.OrderByClause,
 	over *parser.Window,
 ) parser.Expression {
-	if function = strings.ToLower(function); function == "avg" {
-		if l.averages++; l.averages > maxAverages {
+	function = strings.ToLower(function)
+	if function == "avg" {
+		l.averages++
+		if l.averages > maxAverages {
 			l.fail(tooComplex())
 		}
 		defer func() { l.averages-- }()

@@ -141,7 +141,8 @@ func (p *Parser) wrapping(l *lowering, at int) (parser.Statement, error) {
 		n.Query, out.AST, out.Parameters = out.AST, n, 0
 		return out, nil
 	case *parser.DeclareCursor:
-		if n.Query, out.AST = query, n; isQuery {
+		n.Query, out.AST = query, n
+		if isQuery {
 			return out, nil
 		}
 	}
@@ -307,7 +308,8 @@ const maxDepth = 2000
 
 // enter descends one level. It returns false if that is too deep or if an error has occurred. The caller defers leave.
 func (l *lowering) enter() bool {
-	if l.depth++; l.depth > maxDepth {
+	l.depth++
+	if l.depth > maxDepth {
 		l.fail(tooComplex())
 	}
 	return l.err == nil

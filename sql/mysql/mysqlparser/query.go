@@ -148,9 +148,9 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 		out.Windows = append(out.Windows, l.window(&x.WindowSpecs[i]))
 	}
 	l.lock(out, x.LockInfo, x.Distinct || x.GroupBy != nil ||
-		x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, func(f *ast.SelectField) bool {
+		(x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, func(f *ast.SelectField) bool {
 			return f.Expr != nil && ast.HasAggFlag(f.Expr)
-		}))
+		})))
 	return out
 }
 

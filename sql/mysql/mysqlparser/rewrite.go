@@ -108,7 +108,7 @@ func (r rewriter) driverLiteral(i int) {
 	switch digits := strings.TrimLeft(r.text[t.begin:t.end], `'\`); {
 	case r.is(i+1, ":", ":", "date|time|timestamp|timestamptz|uuid"):
 		r.put(i+1, i+3, "")
-	case (r.is(i-1, "LIMIT|OFFSET") || r.is(i-3, "LIMIT") && r.is(i-1, ",")) && len(digits) > 1 &&
+	case (r.is(i-1, "LIMIT|OFFSET") || (r.is(i-3, "LIMIT") && r.is(i-1, ","))) && len(digits) > 1 &&
 		strings.Trim(digits, "0123456789") == "'":
 		r.put(i, i, digits[:len(digits)-1])
 	case r.is(i+1, ":", ":", "bytea") && strings.HasPrefix(digits, "x"):

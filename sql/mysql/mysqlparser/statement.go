@@ -142,7 +142,8 @@ func (l *lowering) proposedColumn(insert *parser.Insert, c *ast.ColumnName) stri
 	table, column, place := name(c.Table), name(c.Name), -1
 	switch q, _ := insert.Source.(*parser.Select); {
 	case l.newRow != nil && (table == l.newRow.Name || table == ""):
-		if place = slices.Index(l.newRow.Columns, column); len(l.newRow.Columns) == 0 && table != "" {
+		place = slices.Index(l.newRow.Columns, column)
+		if len(l.newRow.Columns) == 0 && table != "" {
 			return column
 		}
 	case q != nil && table != "" && table != insert.Table.Name:
@@ -188,7 +189,8 @@ func (l *lowering) update(x *ast.UpdateStmt) parser.Node {
 		Tail: l.tail(x.Order, x.Limit), MySQLSemantics: true,
 	}
 	table, single := singleTable(out.From)
-	if out.Joined = !single || len(table.Hints) > 0; out.Joined {
+	out.Joined = !single || len(table.Hints) > 0
+	if out.Joined {
 		if !single && (x.Order != nil || x.Limit != nil) {
 			l.fail(mysqltypes.Error(1221, pgerror.Syntax, "an UPDATE of several tables has neither ORDER BY nor LIMIT"))
 		}

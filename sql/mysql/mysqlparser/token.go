@@ -40,7 +40,7 @@ type scanner struct {
 
 var wordBytes = func() (table [256]bool) {
 	for c := range table {
-		table[c] = c >= 0x80 || c == '_' || c == '$' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z'
+		table[c] = c >= 0x80 || c == '_' || c == '$' || (c >= '0' && c <= '9') || (c|0x20 >= 'a' && c|0x20 <= 'z')
 	}
 	return table
 }()
@@ -108,7 +108,7 @@ func (s *scanner) next() token {
 	for s.position < len(s.text) {
 		begin, kind := s.position, symbol
 		switch c := s.text[begin]; {
-		case c == ' ' || c >= '\t' && c <= '\r':
+		case c == ' ' || (c >= '\t' && c <= '\r'):
 			s.position++
 			continue
 		case isDigit(c):
@@ -162,7 +162,8 @@ func (s *scanner) statement() (tokens []token, end int) {
 			depth = max(depth-1, 0)
 		}
 		t.depth = depth
-		if tokens = append(tokens, t); s.text[t.begin] == '(' {
+		tokens = append(tokens, t)
+		if s.text[t.begin] == '(' {
 			depth++
 		}
 	}
@@ -180,8 +181,8 @@ func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 			break
 		}
 		if t.kind == number ||
-			query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0 &&
-				(t.begin == 0 || !wordBytes[query[t.begin-1]]) {
+			(query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0 &&
+				(t.begin == 0 || !wordBytes[query[t.begin-1]])) {
 			l.Add(query, t.begin, t.end)
 		}
 	}
@@ -216,12 +217,12 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 		escaping.skipQuoted(true)
 		// This string is not ambiguous. Drivers never interpolate values in double quotes, and E'...' means that the
 		// driver used backslash escapes.
-		if query[t.begin] == '"' || t.begin > 0 && query[t.begin-1] == 'E' {
+		if query[t.begin] == '"' || (t.begin > 0 && query[t.begin-1] == 'E') {
 			plain.position = escaping.position
 			continue
 		}
 		if again := (scanner{text: query, position: t.begin}); !again.skipQuoted(false) ||
-			t.end < len(query) && wordBytes[query[t.end]] {
+			(t.end < len(query) && wordBytes[query[t.end]]) {
 			return nil
 		}
 		if escaping.position != t.end && differs < 0 {
@@ -235,7 +236,7 @@ const nonstandardEscape = "22P06"
 
 // word returns token i in upper case if it is a word or a symbol, and "" otherwise.
 func (l *lowering) word(i int) string {
-	if i < 0 || i >= len(l.tokens) || l.tokens[i].kind != word && l.tokens[i].kind != symbol {
+	if i < 0 || i >= len(l.tokens) || (l.tokens[i].kind != word && l.tokens[i].kind != symbol) {
 		return ""
 	}
 	return strings.ToUpper(l.source(i, i))
@@ -300,8 +301,9 @@ func (l *lowering) guard() error {
 		}
 		levels = levels[:t.depth+1]
 		top := &levels[t.depth]
-		top.joins = top.joins || t.kind == word && l.is(i, "FROM|UPDATE|USING|UNION|EXCEPT|INTERSECT|TABLE")
-		if top.chain++; l.text[t.begin] == ',' && !top.joins {
+		top.joins = top.joins || (t.kind == word && l.is(i, "FROM|UPDATE|USING|UNION|EXCEPT|INTERSECT|TABLE"))
+		top.chain++
+		if l.text[t.begin] == ',' && !top.joins {
 			top.chain = 0
 		}
 		if top.outer+top.chain > maxChain || t.depth > maxDepth {

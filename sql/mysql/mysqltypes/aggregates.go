@@ -169,7 +169,8 @@ func (s *concatenation) add(c *call) {
 	if session, err := SessionOf(c.ctx); err == nil {
 		limit = min(session.GroupConcatLimit(), limit)
 	}
-	if s.full = len(s.text) > limit; s.full {
+	s.full = len(s.text) > limit
+	if s.full {
 		s.text = s.text[:limit]
 		c.warn(Error(1260, pgerror.StringDataRightTruncation, "A row was cut by GROUP_CONCAT()"))
 	}

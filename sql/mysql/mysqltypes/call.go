@@ -182,7 +182,7 @@ func register(names, parameters string, result func([]*types.T) *types.T, o type
 func Takes(name string, arguments int) (exists, takes bool) {
 	all := types.Functions(Prefix + name)
 	return len(all) > 0, slices.ContainsFunc(all, func(o *types.Overload) bool {
-		return len(o.Args) == arguments || o.Variadic && len(o.Args) < arguments
+		return len(o.Args) == arguments || (o.Variadic && len(o.Args) < arguments)
 	})
 }
 

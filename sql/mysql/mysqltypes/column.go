@@ -438,7 +438,8 @@ func (s *storing) double(c *call) types.Datum {
 	if f < low || f > high {
 		s.outOfRange(c)
 	}
-	if f = max(min(f, high), low); s.Name == "float" {
+	f = max(min(f, high), low)
+	if s.Name == "float" {
 		f = float64(float32(f))
 	}
 	return types.Float(f)
@@ -453,7 +454,8 @@ func (s *storing) bits(c *call) types.Datum {
 	} else {
 		digits = strconv.FormatUint(uint64(storedBits(c).I), 2)
 	}
-	if digits = strings.TrimLeft(digits, "0"); len(digits) > s.Length {
+	digits = strings.TrimLeft(digits, "0")
+	if len(digits) > s.Length {
 		s.tooLong(c)
 		digits = strings.Repeat("1", s.Length)
 	}
@@ -464,7 +466,8 @@ func (s *storing) temporal(c *call) types.Datum {
 	unit := time.Second / time.Duration(math.Pow10(s.Scale))
 	if ClassOf(s.storage) == Time {
 		d := c.duration(0).Round(unit)
-		if c.null = false; s.storage.OID == types.TimeOID {
+		c.null = false
+		if s.storage.OID == types.TimeOID {
 			if d < 0 || d > day {
 				s.outOfRange(c)
 			}
@@ -488,7 +491,7 @@ func (s *storing) temporal(c *call) types.Datum {
 	case types.TimestampTZOID:
 		d.I = datetime.ToUTC(c.location(), d.I)
 	}
-	if strict.null || s.Name == "timestamp" && (d.I < firstTimestamp || d.I > lastTimestamp) {
+	if strict.null || (s.Name == "timestamp" && (d.I < firstTimestamp || d.I > lastTimestamp)) {
 		return c.fail(
 			Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s' for column '%s'", s.Name,
 				clipped(c.types[0].Text(c.ctx, c.values[0])), s.column),
@@ -520,8 +523,11 @@ func (s *storing) string(c *call) types.Datum {
 	kept := text
 	if most, large := largeBytes[s.Name]; !large {
 		kept = characters{bytes: binary}.first(text, int64(s.Length))
-	} else if kept = text[:min(len(text), most)]; !binary && len(kept) < len(text) {
-		kept = strings.ToValidUTF8(kept, "")
+	} else if len(text) > most {
+		kept = text[:most]
+		if !binary {
+			kept = strings.ToValidUTF8(kept, "")
+		}
 	}
 	if lost := text[len(kept):]; lost != "" && (binary || strings.Trim(lost, " ") != "") {
 		s.tooLong(c)
@@ -541,15 +547,15 @@ func (s *storing) members(c *call) types.Datum {
 	}
 	if digits, whole := numberPrefix(c.text(0), true); !known && whole {
 		number, _ = strconv.ParseUint(digits, 10, 64)
-		known = s.Name == "set" && number>>len(s.Members) == 0 ||
-			s.Name == "enum" && number >= 1 && number <= uint64(len(s.Members))
+		known = (s.Name == "set" && number>>len(s.Members) == 0) ||
+			(s.Name == "enum" && number >= 1 && number <= uint64(len(s.Members)))
 	}
 	if !known {
 		s.truncated(c)
 	}
 	var chosen []string
 	for i, m := range s.Members {
-		if s.Name == "enum" && number == uint64(i+1) || s.Name == "set" && number>>i&1 != 0 {
+		if (s.Name == "enum" && number == uint64(i+1)) || (s.Name == "set" && number>>i&1 != 0) {
 			chosen = append(chosen, m)
 		}
 	}

@@ -109,7 +109,7 @@ func formatDouble(f float64, single bool) string {
 	if single {
 		f, _ = strconv.ParseFloat(strconv.FormatFloat(f, 'e', 5, 32), 64) // A FLOAT shows six digits.
 	}
-	if size := math.Abs(f); f == 0 || size >= 1e-15 && size < 1e15 || math.IsNaN(f) || math.IsInf(f, 0) {
+	if size := math.Abs(f); f == 0 || (size >= 1e-15 && size < 1e15) || math.IsNaN(f) || math.IsInf(f, 0) {
 		return strconv.FormatFloat(f, 'f', digits, 64)
 	}
 	return strings.Replace(strconv.FormatFloat(f, 'e', digits, 64), "e+", "e", 1)
@@ -242,7 +242,8 @@ func shortened(number string, f float64) string {
 		return strconv.FormatFloat(f, 'e', -1, 64)
 	}
 	digits := strings.TrimLeft(number, "+-0")
-	if digits = "0" + digits[:min(len(digits), most)]; number[0] == '-' {
+	digits = "0" + digits[:min(len(digits), most)]
+	if number[0] == '-' {
 		return "-" + digits
 	}
 	return digits
@@ -308,7 +309,8 @@ func (c *call) castInteger(i int) uint64 {
 // fitDecimal rounds to a scale. If the result exceeds the precision, it returns the nearest number that fits, and
 // false.
 func fitDecimal(d *apd.Decimal, precision, scale int) (*apd.Decimal, bool) {
-	if d = decimal.Round(d, int64(scale)); d.IsZero() || d.NumDigits() <= int64(precision) {
+	d = decimal.Round(d, int64(scale))
+	if d.IsZero() || d.NumDigits() <= int64(precision) {
 		return d, true
 	}
 	most := parseDecimal(strings.Repeat("9", precision-scale) + "." + strings.Repeat("9", scale))
@@ -321,7 +323,8 @@ func asDecimal(c *call) types.Datum {
 	if c.has(2) {
 		precision := min(max(c.integer(1), 1), MaxPrecision)
 		fitted, ok := fitDecimal(d, int(precision), int(min(max(c.integer(2), 0), precision)))
-		if d = fitted; !ok {
+		d = fitted
+		if !ok {
 			c.warn(Error(1264, pgerror.NumericValueOutOfRange, "Out of range value for CAST of %s", clipped(c.text(0))))
 		}
 	}
@@ -375,10 +378,10 @@ func (c *call) year(i int) (int64, bool) {
 		return int64(c.datetime(i).Year()), true
 	}
 	n := c.integer(i)
-	if n > 0 && n < 100 || n == 0 && c.class(i) == String && len(c.text(i)) < 4 {
+	if (n > 0 && n < 100) || (n == 0 && c.class(i) == String && len(c.text(i)) < 4) {
 		n = int64(fullYear(int(n)))
 	}
-	return n, n == 0 || n >= 1901 && n <= 2155
+	return n, n == 0 || (n >= 1901 && n <= 2155)
 }
 
 func asYear(c *call) types.Datum {

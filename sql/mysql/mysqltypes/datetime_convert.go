@@ -147,7 +147,8 @@ func parseDatetime(s string) (m time.Time, class Class, ok bool) {
 	}
 	var parts [6]int
 	for i, f := range fields {
-		if parts[i], _ = strconv.Atoi(f); len(f) > 4 {
+		parts[i], _ = strconv.Atoi(f)
+		if len(f) > 4 {
 			return m, class, false
 		}
 	}
@@ -159,7 +160,8 @@ func parseDatetime(s string) (m time.Time, class Class, ok bool) {
 		fraction, rest = cutFraction(rest)
 	}
 	m, ok = datetimeOf(parts)
-	if class = Datetime; len(fields) == 3 {
+	class = Datetime
+	if len(fields) == 3 {
 		class = Date
 	}
 	return m.Add(fraction), class, ok && rest == ""
@@ -183,7 +185,8 @@ func splitDatetime(s string) (fields []string, rest string) {
 		if n == 0 {
 			return fields, s
 		}
-		if fields, s = append(fields, s[:n]), s[n:]; len(fields) == 6 {
+		fields, s = append(fields, s[:n]), s[n:]
+		if len(fields) == 6 {
 			return fields, s
 		}
 		delimiters := "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~"
@@ -239,12 +242,13 @@ func (c *call) duration(i int) time.Duration {
 // looksLikeDatetime reports whether a string that may be a datetime or a duration is a datetime.
 func looksLikeDatetime(s string) bool {
 	_, class, ok := parseDatetime(s)
-	return ok && (class == Datetime && len(s) >= 12 || strings.Count(s, "-") == 2)
+	return ok && ((class == Datetime && len(s) >= 12) || strings.Count(s, "-") == 2)
 }
 
 // parseDuration parses [D ]H:M[:S][.f] or [[H]MM]SS[.f], or takes the time of day from a datetime.
 func parseDuration(s string) (d time.Duration, ok bool) {
-	if s = strings.TrimSpace(s); looksLikeDatetime(s) {
+	s = strings.TrimSpace(s)
+	if looksLikeDatetime(s) {
 		m, _, _ := parseDatetime(s)
 		return m.Sub(midnight(m)), true
 	}
@@ -275,7 +279,8 @@ func parseDuration(s string) (d time.Duration, ok bool) {
 	if !ok || rest != "" || minutes > 59 || seconds > 59 {
 		return 0, false
 	}
-	if d = time.Duration(min(hours, 1e6)*3600+minutes*60+seconds)*time.Second + fraction; negative {
+	d = time.Duration(min(hours, 1e6)*3600+minutes*60+seconds)*time.Second + fraction
+	if negative {
 		d = -d
 	}
 	return d, true

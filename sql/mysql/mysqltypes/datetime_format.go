@@ -35,7 +35,8 @@ func (c *call) formatted(m time.Time, duration *time.Duration) types.Datum {
 	format, hours := c.text(1), m.Hour()
 	var b []byte
 	if duration != nil {
-		if hours = int(duration.Abs() / time.Hour); *duration < 0 {
+		hours = int(duration.Abs() / time.Hour)
+		if *duration < 0 {
 			b = append(b, '-')
 		}
 	}
@@ -91,7 +92,8 @@ func FormatClass(format string) Class {
 	has := func(specifiers string) bool {
 		for i := 0; i+1 < len(format); i++ {
 			if format[i] == '%' {
-				if i++; strings.IndexByte(specifiers, format[i]) >= 0 {
+				i++
+				if strings.IndexByte(specifiers, format[i]) >= 0 {
 					return true
 				}
 			}
@@ -158,7 +160,8 @@ func (r *formatReader) specifier(s byte) {
 	switch s {
 	case 'Y', 'y':
 		before := len(r.text)
-		if r.parts[0] = r.number(map[byte]int{'Y': 4, 'y': 2}[s]); before-len(r.text) <= 2 {
+		r.parts[0] = r.number(map[byte]int{'Y': 4, 'y': 2}[s])
+		if before-len(r.text) <= 2 {
 			r.parts[0] = fullYear(r.parts[0])
 		}
 	case 'M', 'b':
@@ -188,7 +191,8 @@ func (r *formatReader) literal(c byte) {
 
 func (r *formatReader) read(format string) {
 	for i := 0; i < len(format) && !r.failed; i++ {
-		if r.text = strings.TrimLeft(r.text, " "); r.text == "" {
+		r.text = strings.TrimLeft(r.text, " ")
+		if r.text == "" {
 			return
 		}
 		switch {
@@ -214,7 +218,8 @@ func readFormatted(c *call) types.Datum {
 	}
 	if r.read(format); r.twelve {
 		r.failed = r.failed || r.parts[3] < 1 || r.parts[3] > 12
-		if r.parts[3] %= 12; r.afternoon {
+		r.parts[3] %= 12
+		if r.afternoon {
 			r.parts[3] += 12
 		}
 	}

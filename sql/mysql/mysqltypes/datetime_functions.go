@@ -239,7 +239,8 @@ func (c *call) interval() (months, micros int64) {
 	}
 	text := strings.TrimSpace(c.text(1))
 	numbers := strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
-	if c.null = c.null || len(numbers) > len(in); c.null {
+	c.null = c.null || len(numbers) > len(in)
+	if c.null {
 		return 0, 0
 	}
 	for i, u := range in[len(in)-len(numbers):] {
@@ -342,8 +343,8 @@ func extract(c *call) types.Datum {
 	}
 	var clock time.Duration
 	days := 0
-	if in[0].months == 0 && in[0].micros < day.Microseconds() ||
-		len(in) > 1 && in[0].name == "DAY" && !c.isDatetime(1) {
+	if (in[0].months == 0 && in[0].micros < day.Microseconds()) ||
+		(len(in) > 1 && in[0].name == "DAY" && !c.isDatetime(1)) {
 		clock = c.duration(1)
 	} else {
 		m = c.datetime(1)
@@ -358,7 +359,8 @@ func extract(c *call) types.Datum {
 	}
 	n := int64(0)
 	for _, u := range in {
-		if n *= 100; u.name == "MICROSECOND" {
+		n *= 100
+		if u.name == "MICROSECOND" {
 			n *= 10000
 		}
 		n += int64(parts[u.name])
@@ -387,7 +389,7 @@ func weekOf(m time.Time, mode int64) (year, week int) {
 		if monday {
 			before = (before + 6) % 7
 		}
-		if fourDays := monday != (mode&weeksOtherRule != 0); before == 0 || fourDays && before <= 3 {
+		if fourDays := monday != (mode&weeksOtherRule != 0); before == 0 || (fourDays && before <= 3) {
 			return dayNumber(january) - before
 		}
 		return dayNumber(january) - before + 7
@@ -485,7 +487,8 @@ func fromUnixTime(c *call) types.Datum {
 func unixTime(c *call) types.Datum {
 	timestamp := c.ctx.StatementTime
 	if c.has(0) {
-		if timestamp = c.values[0].I; c.types[0].OID != types.TimestampTZOID {
+		timestamp = c.values[0].I
+		if c.types[0].OID != types.TimestampTZOID {
 			timestamp = datetime.ToUTC(c.location(), datetime.TimestampOf(c.datetime(0)))
 		}
 	}

@@ -196,7 +196,7 @@ func (c *call) contains(target, candidate *document) bool {
 func (c *call) overlaps(a, b *document) bool {
 	if a.Kind == json.Object && b.Kind == json.Object {
 		return slices.ContainsFunc(a.Fields, func(f json.Member) bool {
-			return c.stops() || b.Field(f.Key) != nil && equalJSON(&f.Value, b.Field(f.Key))
+			return c.stops() || (b.Field(f.Key) != nil && equalJSON(&f.Value, b.Field(f.Key)))
 		})
 	}
 	return slices.ContainsFunc(asArray(a).Items, func(x document) bool {
@@ -326,7 +326,8 @@ func jsonSearch(c *call) types.Datum {
 		if c.stops() || !c.reserve(bytes) {
 			return
 		}
-		if inside = inside || within[v]; inside && v.Kind == json.String &&
+		inside = inside || within[v]
+		if inside && v.Kind == json.String &&
 			(characters{}).like(c, v.String, c.text(2), c.optionalText(3, `\`)) {
 			found.Items, bytes = append(found.Items, *jsonString(path)), bytes+partBytes+4*int64(len(path))
 		}
@@ -439,9 +440,10 @@ func (c *call) patched(v, patch *document) *document {
 			break
 		}
 		value := *c.patched(v.Field(f.Key), &f.Value)
-		if v.Fields = slices.DeleteFunc(v.Fields, func(old json.Member) bool {
+		v.Fields = slices.DeleteFunc(v.Fields, func(old json.Member) bool {
 			return old.Key == f.Key
-		}); value.Kind != json.Null {
+		})
+		if value.Kind != json.Null {
 			v.Fields = append(v.Fields, json.Member{Key: f.Key, Value: value})
 		}
 	}
@@ -477,7 +479,8 @@ func (c *call) appendPretty(b []byte, v *document, newLine string) []byte {
 		if !c.reserve(3 * int64(len(b))) {
 			break
 		}
-		if b = append(append(b, before), newLine+"  "...); v.Kind == json.Object {
+		b = append(append(b, before), newLine+"  "...)
+		if v.Kind == json.Object {
 			b = append(json.AppendString(b, v.Fields[i].Key), ": "...)
 		}
 		b, before = c.appendPretty(b, part, newLine+"  "), ','

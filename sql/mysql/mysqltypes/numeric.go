@@ -24,7 +24,7 @@ var operators = []function{
 		return types.Decimal(decimal.Round(c.decimal(0), min(max(c.integer(1), 0), MaxScale)))
 	}, plain},
 	{"unsigned", "n", func(a []*types.T) *types.T { return a[0] }, func(c *call) types.Datum {
-		if c.class(0) == Integer && c.values[0].I < 0 || c.class(0) == Decimal && !isUint64(c.decimal(0)) {
+		if (c.class(0) == Integer && c.values[0].I < 0) || (c.class(0) == Decimal && !isUint64(c.decimal(0))) {
 			return c.fail(
 				Error(1690, pgerror.NumericValueOutOfRange, "BIGINT UNSIGNED value is out of range: %s", c.text(0)))
 		}
@@ -287,7 +287,8 @@ func roundDecimal(d *apd.Decimal, digits int64, how apd.Rounder) *apd.Decimal {
 		return decimal.Round(decimal.Round(d, digits), max(digits, 0))
 	}
 	cut := quotient(d, apd.New(1, 0), digits)
-	if away := how == apd.RoundCeiling && !d.Negative || how == apd.RoundFloor && d.Negative; away && cut.Cmp(d) != 0 {
+	awayFromZero := (how == apd.RoundCeiling && !d.Negative) || (how == apd.RoundFloor && d.Negative)
+	if awayFromZero && cut.Cmp(d) != 0 {
 		cut.Coeff.Add(&cut.Coeff, apd.NewBigInt(1))
 		cut.Negative = d.Negative
 	}
@@ -297,8 +298,8 @@ func roundDecimal(d *apd.Decimal, digits int64, how apd.Rounder) *apd.Decimal {
 // convertBase implements CONV. A negative base means that the number is signed.
 func convertBase(c *call) types.Datum {
 	from, to := c.integer(1), c.integer(2)
-	if valid := func(base int64) bool { return base >= 2 && base <= 36 || base <= -2 && base >= -36 }; !valid(from) ||
-		!valid(to) {
+	valid := func(base int64) bool { return (base >= 2 && base <= 36) || (base <= -2 && base >= -36) }
+	if !valid(from) || !valid(to) {
 		return types.DNull
 	}
 	text, negative := strings.CutPrefix(strings.TrimSpace(c.text(0)), "-")

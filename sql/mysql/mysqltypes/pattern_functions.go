@@ -77,7 +77,7 @@ func likeBounds(text, patternType *types.T, pattern string) (low, high string, o
 		!strings.ContainsRune(`%_\`, rune(pattern[i])); i++ {
 		// The upper bound is the prefix with its last character incremented. That is only valid for a-y, A-Y and 0-8,
 		// whose successor is the same in bytewise and in case-insensitive order.
-		if c := pattern[i]; c|0x20 >= 'a' && c|0x20 < 'z' || c >= '0' && c < '9' {
+		if c := pattern[i]; (c|0x20 >= 'a' && c|0x20 < 'z') || (c >= '0' && c < '9') {
 			low, high, ok = pattern[:i+1], pattern[:i]+string(rune(c+1)), true
 		}
 	}
@@ -134,7 +134,8 @@ func (c *call) matches(p *pattern, place int, standardOccurrence int64) [][]int 
 	wanted, seen := max(c.optionalInteger(place+1, standardOccurrence), standardOccurrence), int64(0)
 	var all [][]int
 	err := p.each(c.ctx, s[skipped:], func(groups []int) bool {
-		if seen++; seen < wanted {
+		seen++
+		if seen < wanted {
 			return true
 		}
 		shifted := slices.Clone(groups)
@@ -169,7 +170,8 @@ func regexpReplace(c *call) types.Datum {
 		if c.stops() || !c.reserve(2*int64(most)) {
 			break
 		}
-		if out = p.ExpandString(append(out, s[done:groups[0]]...), with, s, groups); !c.canAllocate(int64(len(out))) {
+		out = p.ExpandString(append(out, s[done:groups[0]]...), with, s, groups)
+		if !c.canAllocate(int64(len(out))) {
 			break
 		}
 		done = groups[1]

@@ -125,7 +125,8 @@ func (p *pattern) each(limiter limit.Limiter, s string, visit func(groups []int)
 		if found[1] != previousEnd && !visit(found) {
 			return nil
 		}
-		if from, previousEnd = found[1], found[1]; found[0] == found[1] {
+		from, previousEnd = found[1], found[1]
+		if found[0] == found[1] {
 			_, size := utf8.DecodeRuneInString(s[from:])
 			from += max(size, 1)
 		}

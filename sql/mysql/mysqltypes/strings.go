@@ -125,7 +125,8 @@ func (in characters) first(s string, n int64) string {
 		return s[:max(min(n, int64(len(s))), 0)]
 	}
 	for i := range s {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			return s[:i]
 		}
 	}
@@ -215,7 +216,8 @@ func (c *call) joined(from int, separator string) types.Datum {
 }
 
 func (c *call) repeated(s string, times int64) types.Datum {
-	if times = min(max(times, 0), MaxString+1); !c.canAllocate(times * int64(len(s))) {
+	times = min(max(times, 0), MaxString+1)
+	if !c.canAllocate(times * int64(len(s))) {
 		return types.DNull
 	}
 	return types.String(strings.Repeat(s, int(times)))
@@ -304,7 +306,8 @@ func findInSet(c *call) types.Datum {
 	}
 	n := int64(0)
 	for s := range strings.SplitSeq(list, ",") {
-		if n++; c.stops() || in.compare(s, sought) == 0 {
+		n++
+		if c.stops() || in.compare(s, sought) == 0 {
 			return types.Int(n)
 		}
 	}
@@ -353,7 +356,7 @@ func padding(join func(s, pad string) string) func(*call) types.Datum {
 		s, length, pad, in := c.text(0), c.integer(1), c.text(2), c.characters(0, 2)
 		missing := length - in.count(s)
 		switch {
-		case length < 0 || missing > 0 && pad == "":
+		case length < 0 || (missing > 0 && pad == ""):
 			return types.DNull
 		case missing <= 0:
 			return types.String(in.first(s, length))
@@ -472,7 +475,8 @@ func substringIndex(c *call) types.Datum {
 	}
 	end := 0
 	for part := range strings.SplitSeq(s, delimiter) {
-		if before--; before < 0 {
+		before--
+		if before < 0 {
 			break
 		}
 		end += len(part) + len(delimiter)

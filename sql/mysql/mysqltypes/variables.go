@@ -55,7 +55,8 @@ func ParseMode(text string) (mode Mode, _ error) {
 		case !known && name != "" && !slices.Contains(lastingModes, name):
 			return 0, WrongValue("sql_mode", name)
 		}
-		if mode |= m; strings.HasPrefix(name, "STRICT_") || name == "TRADITIONAL" {
+		mode |= m
+		if strings.HasPrefix(name, "STRICT_") || name == "TRADITIONAL" {
 			mode |= Lax
 		}
 	}
@@ -176,9 +177,10 @@ func (v *Variable) Canonical(value string) (string, error) {
 	valid, possible := true, true
 	switch lower := strings.ToLower(value); v.Kind {
 	case SwitchVariable:
-		if value, valid = map[string]string{
+		value, valid = map[string]string{
 			"1": "1", "on": "1", "true": "1", "0": "0", "off": "0", "false": "0",
-		}[lower]; !valid {
+		}[lower]
+		if !valid {
 			value = lower
 		}
 	case NumberVariable:
@@ -192,7 +194,7 @@ func (v *Variable) Canonical(value string) (string, error) {
 	switch {
 	case !valid:
 		return "", WrongValue(v.Name, value)
-	case !possible || v.Effect == Fixed && value != v.Default:
+	case !possible || (v.Effect == Fixed && value != v.Default):
 		return "", pgerror.Unsupported("the value '" + value + "' of the variable " + v.Name)
 	}
 	return value, nil

@@ -21,7 +21,7 @@ func (c *call) isZeroDate(i int) bool {
 	case Date, Datetime:
 		return d.I == zeroDate.I
 	case String:
-		return len(d.S) >= len(time.DateOnly) && strings.HasPrefix(zeroDatetimeText, d.S) || d.S == "-infinity"
+		return (len(d.S) >= len(time.DateOnly) && strings.HasPrefix(zeroDatetimeText, d.S)) || d.S == "-infinity"
 	case Integer:
 		return d.I == 0
 	}

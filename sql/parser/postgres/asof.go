@@ -187,7 +187,7 @@ func (s *asOfScanner) find() (clauses []*asOfClause, _ error) {
 			stack = append(stack, open(at))
 		case word == ")" && len(stack) > 1:
 			top.query.end, top.arm.end, stack = at, at, stack[:len(stack)-1]
-		case i > 0 && (s.is(i-1, ".") || s.is(i-1, "AS") && word != "SELECT" && word != "TABLE") && word != ";":
+		case i > 0 && (s.is(i-1, ".") || (s.is(i-1, "AS") && word != "SELECT" && word != "TABLE")) && word != ";":
 			// A keyword is a name here.
 		case word == ";", word == "RETURNING", s.is(i, "INSERT", "INTO"), s.is(i, "ON", "CONFLICT"):
 			top.query.end, top.arm.end = at, at
@@ -245,19 +245,20 @@ func (s *asOfScanner) afterOperand(i int) int {
 	isField := func(i int) bool { return slices.Contains(intervalFields, s.spelling(i)) }
 	for complete, afterName, interval := false, false, false; ; {
 		word, next := s.spelling(i), i+1
-		isName := strings.HasSuffix(word, `"`) || s.all[i].word != "" && word[0] != '$' && !strings.Contains(word, "'")
+		isBareWord := s.all[i].word != "" && word[0] != '$' && !strings.Contains(word, "'")
+		isName := isBareWord || strings.HasSuffix(word, `"`)
 		switch {
 		case s.is(i+1, "TIME", "ZONE") && (word == "AT" || word == "WITH" || word == "WITHOUT"):
 			next, complete = i+3, word != "AT"
 		case s.is(i, "AT", "LOCAL"), s.is(i, "DOUBLE", "PRECISION"), interval && word == "TO" && isField(i+1):
 			next, complete = i+2, true
 		case interval && complete && isField(i):
-		case slices.Contains(afterFrom, word), complete && (isName || word == "(" && !afterName):
+		case slices.Contains(afterFrom, word), complete && (isName || (word == "(" && !afterName)):
 			return i
 		case s.all[i].kind == tokenOpen:
 			next, complete = s.afterGroup(i), true
 		default:
-			complete = isName || s.all[i].kind == tokenOther && word != ":"
+			complete = isName || (s.all[i].kind == tokenOther && word != ":")
 		}
 		i, afterName, interval = next, isName, interval || word == "INTERVAL"
 	}

@@ -41,7 +41,7 @@ func (s *asOfScanner) attachToTables(statement *parser.Statement, clauses []*asO
 	for _, c := range clauses {
 		table := followed[c.first]
 		statement.Parameters = max(statement.Parameters, c.parameters)
-		c.OfQuery = c == whole || c.mayEndQuery && c.query.selects
+		c.OfQuery = c == whole || (c.mayEndQuery && c.query.selects)
 		switch {
 		case c == whole:
 			c.Begin, c.End = c.query.begin, c.query.end
@@ -59,7 +59,10 @@ func (s *asOfScanner) attachToTables(statement *parser.Statement, clauses []*asO
 	if statement.AsOfWithoutTables && len(clauses) == 1 {
 		return nil
 	}
-	return cmp.Or(t.assign(clauses), t.checkWideReadings(clauses))
+	if err := t.assign(clauses); err != nil {
+		return err
+	}
+	return t.checkWideReadings(clauses)
 }
 
 func (s *asOfScanner) misplaced(c *asOfClause) error {
@@ -175,7 +178,7 @@ func walk(root reflect.Value, visit func(reflect.Value)) {
 	for pending := []reflect.Value{root}; len(pending) > 0; {
 		v := pending[len(pending)-1]
 		pending = pending[:len(pending)-1]
-		if !v.IsValid() || !v.CanInterface() || v.Kind() == reflect.Pointer && seen[v.Interface()] {
+		if !v.IsValid() || !v.CanInterface() || (v.Kind() == reflect.Pointer && seen[v.Interface()]) {
 			continue
 		}
 		switch v.Kind() {

@@ -33,7 +33,7 @@ func TestAsOfIsNeverIgnored(t *testing.T) {
 		found := false
 		walk(reflect.ValueOf(list), func(v reflect.Value) {
 			k, ok := reflect.TypeAssert[parser.Constant](v)
-			found = found || ok && k.Position == parser.Position(strings.Index(text, "'then'"))
+			found = found || (ok && k.Position == parser.Position(strings.Index(text, "'then'")))
 		})
 		if !found {
 			t.Fatalf("the clause is lost in %s", text)

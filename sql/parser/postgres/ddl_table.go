@@ -139,7 +139,7 @@ func (c *converter) constraintAttribute(to *parser.Constraint, earlier []pg.Cons
 	}
 	had := func(a, b pg.ConstrType) bool { return slices.Contains(earlier, a) || slices.Contains(earlier, b) }
 	switch kind := clause.Contype; {
-	case to == nil || to.Kind != parser.PrimaryKey && to.Kind != parser.Unique && to.Kind != parser.ForeignKey:
+	case to == nil || (to.Kind != parser.PrimaryKey && to.Kind != parser.Unique && to.Kind != parser.ForeignKey):
 		fail("misplaced " + attributeNames[kind] + " clause")
 	case (kind == deferrable || kind == notDeferrable) && had(deferrable, notDeferrable):
 		fail("multiple DEFERRABLE/NOT DEFERRABLE clauses not allowed")

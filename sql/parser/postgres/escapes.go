@@ -34,7 +34,8 @@ func MarkEscapeStrings(text string) (marked string, warnings []*pgerror.Error, e
 		s.quoted('\'', true)
 		if _, escaped, found := strings.Cut(text[quote:s.pos], `\`); found {
 			out.WriteString(text[copied:begin] + mark)
-			if copied = quote; len(warnings) < maxEscapeWarnings {
+			copied = quote
+			if len(warnings) < maxEscapeWarnings {
 				warnings = append(warnings,
 					escapeWarning(escaped).WithPosition(parser.Character(text, parser.Position(quote))))
 			}

@@ -74,7 +74,7 @@ func parseGraphs(c *converter, refusal error) (*pg.ParseResult, error) {
 	}
 	p.statements(c.stored)
 	if e, ok := errors.AsType[*pgerror.Error](refusal); p.first < 0 ||
-		ok && p.err != nil && e.Position < characterAt(c.text, p.first) {
+		(ok && p.err != nil && e.Position < characterAt(c.text, p.first)) {
 		return nil, refusal
 	}
 	if p.err != nil {
@@ -273,7 +273,8 @@ func (p *graphParser) punctuate(mark byte) {
 		return
 	}
 	offset := p.tokens[p.at-1].begin
-	if p.masked[offset] = mark; len(p.current.slots) > 0 {
+	p.masked[offset] = mark
+	if len(p.current.slots) > 0 {
 		p.expressionEnds[offset] = p.ended
 	}
 }
@@ -287,8 +288,8 @@ func (p *graphParser) expression(slot *parser.Expression) {
 	}
 	for !p.atEnd() && p.peek(0).level >= level {
 		isKeyword := p.text[p.tokens[p.at-1].begin] != '.'
-		if p.is(";") || p.peek(0).level == level &&
-			(p.is(",") || isKeyword && (p.is("AS") || p.is("COLUMNS", "(") || p.is("ONE", "ROW"))) {
+		if p.is(";") || (p.peek(0).level == level &&
+			(p.is(",") || (isKeyword && (p.is("AS") || p.is("COLUMNS", "(") || p.is("ONE", "ROW"))))) {
 			break
 		}
 		for _, predicate := range []string{"SOURCE", "DESTINATION", "LABELED", "DIRECTED"} {
@@ -363,7 +364,8 @@ func (c *converter) applyToGraphs(statement parser.Node) {
 	case *parser.Grant:
 		s.Kind, objects = graph, s.Objects
 	case *parser.Rename:
-		if s.Kind, s.Altered = graph, graph; s.Part != "" {
+		s.Kind, s.Altered = graph, graph
+		if s.Part != "" {
 			c.unsupported("this statement on a property graph", -1)
 		}
 	case *parser.SetSchema:

@@ -68,7 +68,8 @@ func (p *graphParser) maskKind(kind string) {
 	offset := p.peek(0).begin
 	p.expect("PROPERTY", "GRAPH")
 	copy(p.masked[offset:], kind)
-	if p.onGraphs = append(p.onGraphs, offset); p.first < 0 {
+	p.onGraphs = append(p.onGraphs, offset)
+	if p.first < 0 {
 		p.first = offset
 	}
 }
@@ -155,7 +156,8 @@ func (p *graphParser) edgeEnd(keyword string) *parser.EdgeEnd {
 		end.Key = p.columns()
 		p.expect("REFERENCES")
 	}
-	if end.Vertex = p.name(); end.Key != nil && p.is("(") {
+	end.Vertex = p.name()
+	if end.Key != nil && p.is("(") {
 		end.References = p.columns()
 	}
 	return end
@@ -169,7 +171,8 @@ func (p *graphParser) properties(label string) *parser.GraphLabel {
 	case !p.accept("PROPERTIES"):
 		l.AllColumns = true
 	case p.accept("ARE", "ALL", "COLUMNS") || p.accept("ALL", "COLUMNS"):
-		if l.AllColumns = true; p.accept("EXCEPT") {
+		l.AllColumns = true
+		if p.accept("EXCEPT") {
 			l.Except = p.columns()
 		}
 	default:

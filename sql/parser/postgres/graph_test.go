@@ -80,7 +80,8 @@ func TestGraphStatementsInOneString(t *testing.T) {
 	}
 	var kinds []string
 	for i, s := range statements {
-		if kinds = append(kinds, fmt.Sprintf("%T", s.AST)[len("*parser."):]); s.AsOf == nil &&
+		kinds = append(kinds, fmt.Sprintf("%T", s.AST)[len("*parser."):])
+		if s.AsOf == nil &&
 			s.Text != graphStatements[i] {
 			t.Errorf("statement %d has the text %s", i, s.Text)
 		}
@@ -105,8 +106,8 @@ func TestDamagedGraphStatements(t *testing.T) {
 		}
 		_, err := Parse(text)
 		if e, ok := errors.AsType[*pgerror.Error](err); err != nil &&
-			(!ok || strings.HasPrefix(e.Message, "syntax error") && e.Position == 0 &&
-				!strings.Contains(text, "SYSTEM")) {
+			(!ok || (strings.HasPrefix(e.Message, "syntax error") && e.Position == 0 &&
+				!strings.Contains(text, "SYSTEM"))) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

@@ -458,7 +458,8 @@ func (s *scanner) dollar() {
 }
 
 func isNameByte(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '$' || c >= 0x80
+	isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+	return isLetter || (c >= '0' && c <= '9') || c == '_' || c == '$' || c >= 0x80
 }
 
 func (s *scanner) word() token {

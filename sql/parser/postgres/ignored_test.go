@@ -100,7 +100,8 @@ func withoutEach(m protoreflect.Message, f func(part string)) {
 		if field.IsList() {
 			items := make([]protoreflect.Value, value.List().Len())
 			for i := range items {
-				if items[i] = value.List().Get(i); field.Message() != nil {
+				items[i] = value.List().Get(i)
+				if field.Message() != nil {
 					withoutEach(items[i].Message(), f)
 				}
 			}

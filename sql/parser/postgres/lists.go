@@ -58,8 +58,8 @@ func elideLists(text string) (string, *elidedLists) {
 	type list struct{ isOpen, isRows bool }
 	lists := []list{{}} // for each level of parentheses
 	for previous := ""; ; previous = text[s.at:s.pos] {
-		if top := lists[len(lists)-1]; top.isOpen && (previous == "," || previous == "(" || previous == "[") ||
-			top.isRows && (previous == "," || strings.EqualFold(previous, "values")) {
+		if top := lists[len(lists)-1]; (top.isOpen && (previous == "," || previous == "(" || previous == "[")) ||
+			(top.isRows && (previous == "," || strings.EqualFold(previous, "values"))) {
 			s.readRun(top.isRows)
 		}
 		if s.next() == tokenEnd {
@@ -141,7 +141,7 @@ func (s *listScanner) element(isRow bool) (items []plainItem) {
 		}
 		items = append(items, item)
 	}
-	if items == nil || isRow && !s.skip(")") {
+	if items == nil || (isRow && !s.skip(")")) {
 		s.pos = begin
 		return nil
 	}

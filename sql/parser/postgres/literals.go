@@ -157,7 +157,8 @@ func stringAt(text string, i int) (LiteralKind, int) {
 		case text[i] == 0:
 			return 0, i
 		case text[i] == '\'':
-			if i++; i < len(text) && text[i] == '\'' {
+			i++
+			if i < len(text) && text[i] == '\'' {
 				kind = QuotingLiteral
 				continue
 			}
@@ -173,7 +174,7 @@ func stringAt(text string, i int) (LiteralKind, int) {
 // numberAt scans digits with at most one decimal point. It returns kind 0 for other numbers.
 func numberAt(text string, i int) (LiteralKind, int) {
 	begin, points := i, 0
-	for ; i < len(text) && (text[i] >= '0' && text[i] <= '9' || text[i] == '.'); i++ {
+	for ; i < len(text) && ((text[i] >= '0' && text[i] <= '9') || text[i] == '.'); i++ {
 		if text[i] == '.' {
 			points++
 		}
@@ -222,12 +223,12 @@ func (l *Literals) Find(text string, k *parser.Constant) (index int, negative bo
 			return -1, false
 		}
 	case parser.NumberConstant:
-		if l.List[i].Kind != BigintLiteral && l.List[i].Kind != DecimalLiteral ||
+		if (l.List[i].Kind != BigintLiteral && l.List[i].Kind != DecimalLiteral) ||
 			strings.TrimPrefix(k.Text, "-") != own || negative != strings.HasPrefix(k.Text, "-") {
 			return -1, false
 		}
 	case parser.StringConstant:
-		if l.List[i].Kind != StringLiteral && l.List[i].Kind != QuotingLiteral || negative || k.Text != own {
+		if (l.List[i].Kind != StringLiteral && l.List[i].Kind != QuotingLiteral) || negative || k.Text != own {
 			return -1, false
 		}
 	default:

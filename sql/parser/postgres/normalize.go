@@ -101,7 +101,8 @@ func (n *Normalizer) Add(kind TokenKind, begin, end int) {
 	default:
 		n.mix(token, 0)
 	}
-	if n.previous = next; kind != Word {
+	n.previous = next
+	if kind != Word {
 		n.previousWord = ""
 	}
 }

@@ -140,7 +140,8 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
 	s.LongNames = longNames(s.Text)
 	c.statementText = s.Text
-	if s.AST = c.statement(raw.Stmt); c.isOnGraph(begin, end) {
+	s.AST = c.statement(raw.Stmt)
+	if c.isOnGraph(begin, end) {
 		c.applyToGraphs(s.AST)
 	}
 	s.Parameters = c.parameters
@@ -182,7 +183,8 @@ func syntaxError(text string, err error) error {
 // characterAfter returns the character after the nth one, counting from 1, or "" at the end of the text.
 func characterAfter(text string, n int) string {
 	for _, r := range text {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			return string(r)
 		}
 	}

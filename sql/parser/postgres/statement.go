@@ -135,7 +135,7 @@ func statementName(n *pg.Node) string {
 	var words []string
 	begin := 0
 	for i := 1; i <= len(name); i++ {
-		if i == len(name) || name[i] >= 'A' && name[i] <= 'Z' {
+		if i == len(name) || (name[i] >= 'A' && name[i] <= 'Z') {
 			words = append(words, strings.ToUpper(name[begin:i]))
 			begin = i
 		}

@@ -47,7 +47,8 @@ func Tokens(text string) ([]Token, error) {
 	for i, s := range scanned.Tokens {
 		t := Token{Start: int(s.Start), End: int(s.End)}
 		if t.End <= t.Start || t.End > len(text) { // The scanner reports no end for U&'…' and U&"…".
-			if t.End = len(text); i+1 < len(scanned.Tokens) {
+			t.End = len(text)
+			if i+1 < len(scanned.Tokens) {
 				t.End = int(scanned.Tokens[i+1].Start)
 			}
 		}

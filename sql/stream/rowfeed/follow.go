@@ -43,9 +43,11 @@ func (s *Schema) Follow(ctx context.Context, f Follower) (changed hlc.Timestamp,
 			}
 			// Looking ahead saves calls. An unordered feed looks at the present, because the rows of a new index would
 			// otherwise wait for the resolved timestamp.
-			if upTo = cmp.Or(until, upTo); w.checked.Less(upTo) || !f.Ordered && time.Since(looked) >= f.Interval {
+			upTo = cmp.Or(until, upTo)
+			if w.checked.Less(upTo) || (!f.Ordered && time.Since(looked) >= f.Interval) {
 				ahead := s.source.DB.Clock().Now()
-				if looked = time.Now(); f.Ordered {
+				looked = time.Now()
+				if f.Ordered {
 					ahead = ahead.Add(-f.Lag)
 				}
 				changed, err = w.advance(ctx, cmp.Or(until, upTo.Max(ahead)).Max(w.checked))

@@ -40,7 +40,7 @@ func familyIn(im catalog.Image, id catalog.ID) (selections []Selection) {
 	seen := map[catalog.ID]bool{}
 	for pending := []catalog.ID{id}; len(pending) > 0; pending = pending[1:] {
 		t, ok := im.Get(pending[0]).(*catalog.Table)
-		if !ok || seen[t.ID] || t.Schema != root.Schema && !catalog.IsPermanentTable(t, im.Get) {
+		if !ok || seen[t.ID] || (t.Schema != root.Schema && !catalog.IsPermanentTable(t, im.Get)) {
 			continue
 		}
 		pending, seen[t.ID] = append(pending, t.Children...), true

@@ -148,7 +148,8 @@ func (t *Table) report(ctx context.Context, c *kvpb.Change, visit func(*Change) 
 
 // filter completes a change of which the rows and the timestamps are set, and visits it unless the selection omits it.
 func (t *Table) filter(c *Change, visit func(*Change) error) error {
-	if c.Table = t; !c.classify() || !t.Reports[c.Op] {
+	c.Table = t
+	if !c.classify() || !t.Reports[c.Op] {
 		return nil
 	}
 	if filter := t.filters[c.Op]; filter != nil {

@@ -261,7 +261,8 @@ func (p *step) convert(old, out, row []types.Datum) (same bool) {
 	same = row != nil
 	for i, column := range p.to.Columns {
 		at := p.from.Position(p.to.stored[i])
-		if out[i] = types.DNull; at < 0 || old[at].Null {
+		out[i] = types.DNull
+		if at < 0 || old[at].Null {
 			same = same && row[i].Null
 			continue
 		}

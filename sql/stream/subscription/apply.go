@@ -106,7 +106,8 @@ func (a *applier) streamOnce(ctx context.Context) error {
 	}
 	a.skip, a.conflictCount = c.Skip, c.Conflicts
 	systemID := c.Link.System
-	if a.winsTies = a.config.SystemID > systemID; a.definition.MultiLeader && a.config.SystemID == systemID {
+	a.winsTies = a.config.SystemID > systemID
+	if a.definition.MultiLeader && a.config.SystemID == systemID {
 		return pgerror.Unsupported("a subscription with origin = none to the same cluster")
 	}
 	a.update(func(s *Status) { s.Streaming = true })

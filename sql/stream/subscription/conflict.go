@@ -243,7 +243,8 @@ func (a *applier) lastWrite(t *target, row tuple) (w write, _ error) {
 			return err
 		}
 		own, err := x.Txn().Modified(ctx, txn.View{}, [][]byte{key})
-		if w.own = slices.Contains(own, true); w.own || err != nil {
+		w.own = slices.Contains(own, true)
+		if w.own || err != nil {
 			return err
 		}
 		if w, err = a.readWrite(ctx, x.Txn(), key, kvpb.LockUpdate); err == nil {

@@ -119,7 +119,8 @@ func (s *Service) Update(ctx context.Context, x *catalog.Transaction, d *catalog
 // SetSkip makes the worker skip the next transaction if it commits at lsn. The error is 22023 if that is in the past.
 func SetSkip(ctx context.Context, t *txn.Txn, id catalog.ID, lsn LSN) error {
 	return changeControl(ctx, t, id, func(c *Control) error {
-		if c.Skip = lsn; lsn != 0 && lsn < c.Applied && !c.Link.Refused {
+		c.Skip = lsn
+		if lsn != 0 && lsn < c.Applied && !c.Link.Refused {
 			return pgerror.Newf(pgerror.InvalidParameterValue,
 				"skip WAL location (LSN %s) must be greater than origin LSN %s", lsn, c.Applied)
 		}
@@ -137,7 +138,8 @@ func SetTables(ctx context.Context, t *txn.Txn, id catalog.ID, tables []catalog.
 	tables = slices.Sorted(slices.Values(tables))
 	known := map[catalog.ID]bool{}
 	for _, table := range before {
-		if _, known[table.Table] = slices.BinarySearch(tables, table.Table); !known[table.Table] {
+		_, known[table.Table] = slices.BinarySearch(tables, table.Table)
+		if !known[table.Table] {
 			remove := kvpb.Request{Kind: kvpb.Delete, Key: key(tableKind, id, table.Table)}
 			if _, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{remove}}); err != nil {
 				return err

@@ -34,7 +34,8 @@ func changeOf(body any) (change, bool) {
 		return change{m.RelationID, columns(m.OldTuple), nil}, true
 	case *pglogrepl.UpdateMessage:
 		c := change{relation: m.RelationID, new: columns(m.NewTuple)}
-		if c.old = c.new; m.OldTuple != nil { // The old row is omitted if its replica identity has not changed.
+		c.old = c.new
+		if m.OldTuple != nil { // The old row is omitted if its replica identity has not changed.
 			c.old = columns(m.OldTuple)
 		}
 		return c, true
@@ -113,7 +114,8 @@ func (r *relation) targetFor(table *catalog.Table) (*target, error) {
 			}
 		}
 		if ix.Unique && ix.Predicate == 0 && len(key) == len(ix.Columns) {
-			if t.unique = true; ix == &table.Primary {
+			t.unique = true
+			if ix == &table.Primary {
 				t.identity, t.byPrimaryKey = key, true
 			}
 		}
@@ -124,12 +126,12 @@ func (r *relation) targetFor(table *catalog.Table) (*target, error) {
 
 // check returns an error if a change does not fit the relation, or does not identify its row.
 func (t *target) check(c change) error {
-	if c.old != nil && len(c.old) != len(t.columns) || c.new != nil && len(c.new) != len(t.columns) ||
-		c.old == nil && slices.ContainsFunc(c.new, isUnchanged) {
+	if (c.old != nil && len(c.old) != len(t.columns)) || (c.new != nil && len(c.new) != len(t.columns)) ||
+		(c.old == nil && slices.ContainsFunc(c.new, isUnchanged)) {
 		return pgerror.Newf(pgerror.ProtocolViolation, "a row of %s does not match the relation's description", t.name)
 	}
 	omitted := func(i int) bool { return isUnchanged(c.old[i]) }
-	if c.old != nil && (len(t.identity) == 0 && len(t.columns) > 0 || slices.ContainsFunc(t.identity, omitted)) {
+	if c.old != nil && ((len(t.identity) == 0 && len(t.columns) > 0) || slices.ContainsFunc(t.identity, omitted)) {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"publisher did not send replica identity column expected by the logical replication target relation %s",
 			t.name)

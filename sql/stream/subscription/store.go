@@ -105,7 +105,7 @@ const staleAfter = 5 * time.Second
 // Lag returns by how much the subscriber is behind the publisher at the time now.
 func (s *Status) Lag(now time.Time) time.Duration {
 	switch {
-	case s.Current.IsZero() || s.Idle && s.Streaming && now.Sub(s.ReceiptTime) < staleAfter:
+	case s.Current.IsZero() || (s.Idle && s.Streaming && now.Sub(s.ReceiptTime) < staleAfter):
 		return s.Delay
 	case now.Sub(s.Updated) < staleAfter:
 		now = s.Updated

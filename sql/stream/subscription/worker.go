@@ -248,7 +248,8 @@ func (w *worker) recordFailure(err error, copying bool) (pause time.Duration) {
 		if s.Error == "" {
 			w.config.Jobs.ReportRetry("subscription "+w.definition.Name, err)
 		}
-		if s.Error = abbreviate(text); copying {
+		s.Error = abbreviate(text)
+		if copying {
 			s.SyncErrors++
 		} else {
 			s.ApplyErrors++

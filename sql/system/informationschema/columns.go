@@ -49,7 +49,7 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	dataType, typeSchema := r.dataType(c.Type)
 	domain := r.userType(c.Type.Domain)
 	domainCatalog, domainSchema, domainName := r.typeNames(domain)
-	notNull := c.NotNull || domain != nil && domain.NotNull()
+	notNull := c.NotNull || (domain != nil && domain.NotNull())
 	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
 	if k := c.Type.Collation; !k.IsDefault() {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}

@@ -81,8 +81,9 @@ func tableConstraintsRows(s *systemtable.Scan) error {
 			if c.kind == "UNIQUE" {
 				distinct = yesOrNo(!c.index.NullsNotDistinct)
 			}
-			deferrable := c.foreign != nil && c.foreign.Deferrable || c.index != nil && c.index.Deferrable
-			deferred := c.foreign != nil && c.foreign.InitiallyDeferred || c.index != nil && c.index.InitiallyDeferred
+			ofKey, ofIndex := c.foreign != nil, c.index != nil
+			deferrable := (ofKey && c.foreign.Deferrable) || (ofIndex && c.index.Deferrable)
+			deferred := (ofKey && c.foreign.InitiallyDeferred) || (ofIndex && c.index.InitiallyDeferred)
 			row(c.name, c.kind, deferrable, deferred, distinct)
 		}
 		for _, c := range t.VisibleColumns() {

@@ -86,7 +86,7 @@ func (r *reader) grantRows(
 	rows []grantRow, acl catalog.ACL, owner string, among catalog.Privileges, public bool,
 ) []grantRow {
 	for _, g := range acl {
-		if !r.rights.Has(g.Grantor) && (g.Grantee == "" && !public || !r.rights.Has(g.Grantee)) {
+		if !r.rights.Has(g.Grantor) && ((g.Grantee == "" && !public) || !r.rights.Has(g.Grantee)) {
 			continue
 		}
 		for _, name := range (g.Privileges & among).Names() {
@@ -108,7 +108,7 @@ func (r *reader) grantRows(
 func (r *reader) grantedRelations() []catalog.Relation {
 	return slices.DeleteFunc(slices.Clone(r.all), func(d catalog.Relation) bool {
 		t, isTable := d.(*catalog.Table)
-		return isTable && t.Query != "" || d.Kind() == catalog.SequenceKind
+		return (isTable && t.Query != "") || d.Kind() == catalog.SequenceKind
 	})
 }
 

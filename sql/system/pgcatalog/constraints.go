@@ -90,7 +90,8 @@ func constraintRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
-			if deleteSets = types.DNull; len(f.DeleteSets) > 0 {
+			deleteSets = types.DNull
+			if len(f.DeleteSets) > 0 {
 				deleteSets = systemtable.Integers(smallints, t.AttributeNumbers(f.DeleteSets))
 			}
 			var index catalog.ID

@@ -42,7 +42,7 @@ func dependRows(s *systemtable.Scan) error {
 
 func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 	for _, holder := range all {
-		if catalog.Descriptor(holder) == nil || holder.Head().ID < catalog.FirstUserID && catalog.HasRowType(holder) {
+		if catalog.Descriptor(holder) == nil || (holder.Head().ID < catalog.FirstUserID && catalog.HasRowType(holder)) {
 			continue
 		}
 		for _, e := range catalog.DependenciesOf(holder, d.Descriptor) {

@@ -92,7 +92,7 @@ func eachStatisticsObject(
 		}
 		all, err := s.Tables()
 		for _, t := range all {
-			if len(t.Statistics) == 0 || onlyOwned && (!rights.Owns(t) || rights.SubjectToRowSecurity(t)) {
+			if len(t.Statistics) == 0 || (onlyOwned && (!rights.Owns(t) || rights.SubjectToRowSecurity(t))) {
 				continue
 			}
 			known, err := readableStatistics(s, t)
@@ -132,7 +132,7 @@ func emitStatisticsData(s *systemtable.Scan, o *statisticsObject) {
 }
 
 func (o *statisticsObject) isAnalyzed() bool {
-	return o.group != nil || len(o.dimensions) == 1 && o.known.Column(o.dimensions[0]) != nil
+	return o.group != nil || (len(o.dimensions) == 1 && o.known.Column(o.dimensions[0]) != nil)
 }
 
 func (o *statisticsObject) hasCommonValues() bool {

@@ -32,7 +32,9 @@ func Identify(ctx context.Context, x *catalog.Transaction, a Address) (Object, e
 	}
 	l := &objectList{builtInSchema: func(oid types.OID) string { return BuiltInSchema(ctx, x, oid) }}
 	if len(holders) == 0 {
-		err = cmp.Or(err, l.builtIn(ctx, x, a))
+		if err == nil {
+			err = l.builtIn(ctx, x, a)
+		}
 	}
 	for _, d := range holders {
 		l.add(d, get)

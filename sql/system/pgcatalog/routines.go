@@ -74,7 +74,8 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 			return err
 		}
 		allTypes, modes = append(allTypes, systemtable.OID(t.DeclaredOID())), append(modes, char(byte(p.Mode)))
-		if names = append(names, p.Name); p.Default != "" {
+		names = append(names, p.Name)
+		if p.Default != "" {
 			defaults = append(defaults, p.Default)
 		}
 	}

@@ -64,7 +64,8 @@ func arrayNameRivals(s *systemtable.Scan, t *catalog.Type) ([]*catalog.Type, err
 		searches = append(searches, catalog.NamedIn(t.Schema, stem))
 	}
 	for name := "_" + stem; len(name) <= len(t.Name)+maxArrayPrefix; name = "_" + name {
-		if searches = append(searches, catalog.NamedIn(t.Schema, name)); len(name) >= catalog.MaxNameLengthBytes {
+		searches = append(searches, catalog.NamedIn(t.Schema, name))
+		if len(name) >= catalog.MaxNameLengthBytes {
 			cut := strings.ToValidUTF8(name[:catalog.MaxNameLengthBytes], "")
 			searches = append(searches, catalog.NamedLike(cut), catalog.NamedLike(cut[1:]))
 		}

@@ -23,7 +23,7 @@ var ruleEvents = map[catalog.TriggerEvents]byte{catalog.OnUpdate: '2', catalog.O
 // hasViewRule reports whether a relation is a view or a materialized view.
 func hasViewRule(r catalog.Descriptor) bool {
 	t, ok := r.(*catalog.Table)
-	return ok && t.Query != "" || r.Kind() == catalog.ViewKind
+	return (ok && t.Query != "") || r.Kind() == catalog.ViewKind
 }
 
 func rewriteRows(s *systemtable.Scan) error {

@@ -1,7 +1,6 @@
 package systemtable
 
 import (
-	"cmp"
 	"testing"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -28,7 +27,10 @@ func TestEveryGapNeedsItsReason(t *testing.T) {
 	} {
 		all := parseGaps(c.list)
 		_, err := all.complete(table, c.definition)
-		if err := cmp.Or(err, all.unused()); (err == nil) != c.valid {
+		if err == nil {
+			err = all.unused()
+		}
+		if (err == nil) != c.valid {
 			t.Errorf("%s: error %v", c.name, err)
 		}
 	}

@@ -129,7 +129,8 @@ func (s *Scan) SchemaName(id catalog.ID) types.Datum {
 func candidates[D catalog.Descriptor](s *Scan, list func(context.Context) ([]D, error)) ([]D, error) {
 	if !s.searched {
 		var searches []catalog.Search
-		if searches, s.restricted = s.searches(); s.restricted {
+		searches, s.restricted = s.searches()
+		if s.restricted {
 			s.found = s.Find(searches...)
 		}
 		s.searched = true
@@ -146,7 +147,7 @@ func (s *Scan) searches() (searches []catalog.Search, restricted bool) {
 	for n, column := range s.table.Virtual.Lookups {
 		values, restricted := s.Wanted(n)
 		isReference := n >= s.firstReference
-		if !restricted || isReference && slices.ContainsFunc(values, isZero) {
+		if !restricted || (isReference && slices.ContainsFunc(values, isZero)) {
 			continue
 		}
 		for _, v := range values {

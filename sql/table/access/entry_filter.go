@@ -41,7 +41,8 @@ func NewEntryFilter(keys int64, bitsPerKey int, budget budget.Pool) (*EntryFilte
 		if err == nil {
 			break
 		}
-		if blocks /= 2; blocks*filterBlockBytes < minFilterBytes {
+		blocks /= 2
+		if blocks*filterBlockBytes < minFilterBytes {
 			return nil, err
 		}
 	}

@@ -206,7 +206,8 @@ func (p *Packer) Flush(visit func(key, value []byte) error) error {
 			for ; n < len(rows) && len(value) < segmentBytes; n++ {
 				value = appendSegmentRow(value, p.keyOf(p.rows[rows[n-1]]), p.keyOf(p.rows[rows[n]]))
 			}
-			if rows = rows[n:]; n == 1 {
+			rows = rows[n:]
+			if n == 1 {
 				value = append(value[:0], invertedValue...)
 			} else {
 				key = binary.BigEndian.AppendUint64(key, id)

@@ -127,7 +127,7 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 			}
 		}
 		d.wantsValue = d.wantsValue || inValue
-		d.wantsLarge = d.wantsLarge || inValue && l.primary == nil && kindOf(c.Type) == wireBytes
+		d.wantsLarge = d.wantsLarge || (inValue && l.primary == nil && kindOf(c.Type) == wireBytes)
 	}
 	return d, nil
 }

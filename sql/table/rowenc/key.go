@@ -61,7 +61,7 @@ func CanBeKey(t *types.T) error {
 			}
 		}
 	case t.OID == oidJSON || t.OID == types.XMLOID || t.OID == types.JSONPathOID || t.IsGeometric() ||
-		t.OID.IsOfExtension() && !t.HasOrder() ||
+		(t.OID.IsOfExtension() && !t.HasOrder()) ||
 		t.Family == types.TupleFamily || t.Family == types.VoidFamily:
 		return pgerror.Newf(pgerror.UndefinedObject,
 			"data type %s has no default operator class for access method \"btree\"", t.SQLName).
@@ -232,7 +232,7 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 	case types.DecimalFamily:
 		return decodeDecimalKey(b, descending)
 	case types.BytesFamily, types.UnknownFamily:
-		if t.OID == oidJSONB || t.SortKey != nil && KeyIsLossy(t) {
+		if t.OID == oidJSONB || (t.SortKey != nil && KeyIsLossy(t)) {
 			break
 		}
 		if t.OID == types.TidOID {
@@ -414,11 +414,13 @@ func decodeDecimalKey(b []byte, descending bool) ([]byte, types.Datum, error) {
 	var digitsBuf [40]byte
 	digits := digitsBuf[:0]
 	for i, c := range rest {
-		if c ^= digitFlip; c == 0 {
+		c ^= digitFlip
+		if c == 0 {
 			rest = rest[i+1:]
 			return rest, types.Decimal(decimalOf(marker == decimalNegative, digits, exponent)), nil
 		}
-		if c--; c > 99 {
+		c--
+		if c > 99 {
 			break
 		}
 		digits = append(digits, '0'+c/10, '0'+c%10)

@@ -122,7 +122,7 @@ func StoredLength(value []byte, column catalog.ColumnID) (types.Datum, error) {
 	var few [16]storedColumn
 	columns, err := appendColumns(few[:0], value)
 	switch i := slices.IndexFunc(columns, func(c storedColumn) bool { return c.id == column }); {
-	case i < 0 || columns[i].kind == wireElsewhere && columns[i].raw == nil:
+	case i < 0 || (columns[i].kind == wireElsewhere && columns[i].raw == nil):
 		return types.DNull, err
 	case columns[i].isReference():
 		r, err := decodeReference(columns[i].raw)
@@ -259,7 +259,7 @@ func (e *Encoder) appendInline(b []byte, row []types.Datum, writer uint32, previ
 		if len(stored) > 0 && stored[0].id == c.column {
 			old := &stored[0]
 			stored = stored[1:]
-			if unread || old.isReference() && isIdentical(c.typ, previous.Row[c.ordinal], d) {
+			if unread || (old.isReference() && isIdentical(c.typ, previous.Row[c.ordinal], d)) {
 				if old.isReference() {
 					b[start] = formatWithReferences
 				}

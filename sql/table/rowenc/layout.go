@@ -47,7 +47,7 @@ func (c *valueColumn) append(b []byte, d types.Datum, last catalog.ColumnID) ([]
 	switch {
 	case d.Null && c.hasMissing:
 		return (&storedColumn{id: c.column, kind: wireElsewhere}).append(b, last), c.column
-	case d.Null || c.alsoInKey && !needsValueCopy(c.typ, d):
+	case d.Null || (c.alsoInKey && !needsValueCopy(c.typ, d)):
 		return b, last
 	}
 	return appendColumn(b, uint32(c.column-last), c.typ, d), c.column
@@ -166,14 +166,14 @@ func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 // normally allows duplicates.
 func (l *Layout) keyIsUnique(null bool) bool {
 	return l.Index.Encoding == catalog.PrimaryEncoding ||
-		l.Index.Unique && (!null || l.Index.NullsNotDistinct)
+		(l.Index.Unique && (!null || l.Index.NullsNotDistinct))
 }
 
 // HasEntryFor reports whether the index has an entry for a row. That is false if the row fails a partial index's
 // predicate.
 func (l *Layout) HasEntryFor(row []types.Datum) bool {
 	p := l.Index.Predicate
-	return p == 0 || !row[p-1].Null && row[p-1].Bool()
+	return p == 0 || (!row[p-1].Null && row[p-1].Bool())
 }
 
 // MustBeUnique reports whether a row's entry could have the same key as another row's. The writer must then check that
@@ -214,14 +214,14 @@ func (l *Layout) AppendPartialKey(b []byte, values []types.Datum) (key []byte, e
 	b, err = l.appendFirstColumn(b, values[0])
 	null := values[0].Null
 	for i := 1; i < len(values) && err == nil; i++ {
-		null = null || values[i].Null && i < len(l.key)
+		null = null || (values[i].Null && i < len(l.key))
 		b, err = l.keyColumnAt(i).append(b, values[i])
 	}
 	if err != nil {
 		return nil, false, err
 	}
 	unique := l.keyIsUnique(null)
-	return b, unique && len(values) == len(l.key) || !unique && len(values) == len(l.key)+len(l.suffix), nil
+	return b, (unique && len(values) == len(l.key)) || (!unique && len(values) == len(l.key)+len(l.suffix)), nil
 }
 
 // KeyColumns returns the index's key columns, followed for a non-unique index by the remaining primary key columns.

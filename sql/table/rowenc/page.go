@@ -104,9 +104,11 @@ func (p *Page) locate(entry int, value []byte) error {
 	slots, id := p.decoder.slots, uint32(0)
 	for at < len(value) {
 		header := uint64(value[at])
-		if at++; header >= 0x80 {
+		at++
+		if header >= 0x80 {
 			var n int
-			if header, n = binary.Uvarint(value[at-1:]); n <= 0 || header/wireKinds > math.MaxUint32 {
+			header, n = binary.Uvarint(value[at-1:])
+			if n <= 0 || header/wireKinds > math.MaxUint32 {
 				return damaged("invalid column header")
 			}
 			at += n - 1
@@ -127,8 +129,11 @@ func (p *Page) locate(entry int, value []byte) error {
 			length, n := uint64(0), 1
 			if at < len(value) && value[at] < 0x80 {
 				length = uint64(value[at])
-			} else if length, n = binary.Uvarint(value[at:]); n <= 0 || length > MaxRowBytes {
-				return damaged("invalid column length")
+			} else {
+				length, n = binary.Uvarint(value[at:])
+				if n <= 0 || length > MaxRowBytes {
+					return damaged("invalid column length")
+				}
 			}
 			found = byteRange{uint32(at + n), uint32(at + n + int(length))}
 			at += n + int(length)
@@ -139,7 +144,8 @@ func (p *Page) locate(entry int, value []byte) error {
 		if at > len(value) {
 			return damaged("truncated column")
 		}
-		if id += uint32(header / wireKinds); id < uint32(len(slots)) && slots[id] >= 0 {
+		id += uint32(header / wireKinds)
+		if id < uint32(len(slots)) && slots[id] >= 0 {
 			p.columns[slots[id]].ranges[entry] = found
 		}
 		if id >= p.last {

@@ -81,7 +81,8 @@ func skipRangeKey(b []byte, t *types.T) ([]byte, error) {
 			return nil, damaged("malformed range in a key")
 		}
 		kind := b[0]
-		if b = b[1:]; kind != boundFinite {
+		b = b[1:]
+		if kind != boundFinite {
 			continue
 		}
 		var err error

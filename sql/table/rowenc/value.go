@@ -309,8 +309,11 @@ func nextColumn(b []byte) (delta uint32, kind wireKind, raw, rest []byte, err er
 	header, n := uint64(0), 1
 	if len(b) > 0 && b[0] < 0x80 {
 		header = uint64(b[0])
-	} else if header, n = binary.Uvarint(b); n <= 0 || header/wireKinds > math.MaxUint32 {
-		return 0, 0, nil, nil, damaged("invalid column header")
+	} else {
+		header, n = binary.Uvarint(b)
+		if n <= 0 || header/wireKinds > math.MaxUint32 {
+			return 0, 0, nil, nil, damaged("invalid column header")
+		}
 	}
 	b = b[n:]
 	delta, kind = uint32(header/wireKinds), wireKind(header%wireKinds)

@@ -12,7 +12,7 @@ func IsAlpha(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 func IsAlphanumeric(c byte) bool { return IsDigit(c) || IsAlpha(c) }
 
 // IsSpace reports whether c is white space.
-func IsSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
+func IsSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') }
 
 // SpanOf returns the length of the longest prefix of s whose bytes are in a class.
 func SpanOf(s string, in func(byte) bool) int {

@@ -241,7 +241,7 @@ func (e *Encoding) isWellFormed(character []byte) bool {
 	euc := strings.HasPrefix(e.Name, "EUC_")
 	for i, b := range character {
 		shift := i == 0 && e.Name == "EUC_JP" && (b == 0x8e || b == 0x8f)
-		if b < '0' || euc && !shift && (b < 0xa1 || b == 0xff) {
+		if b < '0' || (euc && !shift && (b < 0xa1 || b == 0xff)) {
 			return false
 		}
 	}

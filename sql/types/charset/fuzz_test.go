@@ -15,7 +15,7 @@ func FuzzDecode(f *testing.F) {
 		if !e.Converts() {
 			return
 		}
-		if decoded, err := e.Decode(text); err == nil && !utf8.Valid(decoded) || e.CompleteBytes(text) > len(text) {
+		if decoded, err := e.Decode(text); (err == nil && !utf8.Valid(decoded)) || e.CompleteBytes(text) > len(text) {
 			t.Errorf("%x becomes %q", text, decoded)
 		}
 	})

@@ -201,7 +201,8 @@ func appendOffset(b []byte, offset int) []byte {
 	if offset < 0 {
 		sign, offset = '-', -offset
 	}
-	if b = append(b, sign); offset >= 100*3600 { // A POSIX zone can be almost a week away from UTC.
+	b = append(b, sign)
+	if offset >= 100*3600 { // A POSIX zone can be almost a week away from UTC.
 		b = append(b, '1')
 	}
 	b = appendTwo(b, offset/3600%100)

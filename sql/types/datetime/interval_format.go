@@ -128,7 +128,7 @@ func (p intervalParts) appendVerbose(b []byte) []byte {
 	add(p.minute, "min")
 	if p.second != 0 || p.micros != 0 {
 		b = append(b, ' ')
-		negative := p.second < 0 || p.second == 0 && p.micros < 0
+		negative := p.second < 0 || (p.second == 0 && p.micros < 0)
 		if negative {
 			if zero {
 				before = true

@@ -1,7 +1,6 @@
 package datetime
 
 import (
-	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -117,7 +116,8 @@ func (s *intervalSum) add(unit intervalUnit, v int64, fraction float64) error {
 	case weekUnit:
 		return s.addDays(7, v, fraction)
 	case monthUnit:
-		if s.months += v; s.months != int64(int32(s.months)) {
+		s.months += v
+		if s.months != int64(int32(s.months)) {
 			return errIntervalOverflow
 		}
 		return s.addDays(30, 0, fraction)
@@ -208,13 +208,14 @@ func decodeInterval(env Settings, text string, rangeFields int32) (Interval, err
 			name := f.text[:min(len(f.text), 10)]
 			u, ok := intervalUnits[name]
 			followsNumber := i > 0 && fields[i-1].kind != wordField && fields[i-1].kind != specialField
-			if !ok || u == agoUnit && i < len(fields)-1 || u != agoUnit && !followsNumber {
+			if !ok || (u == agoUnit && i < len(fields)-1) || (u != agoUnit && !followsNumber) {
 				return Interval{}, errBadFormat
 			}
-			if unit = u; u == agoUnit {
+			unit = u
+			if u == agoUnit {
 				ago = true
 			}
-		case f.kind == timeField || f.kind == signedField && strings.Contains(f.text, ":"):
+		case f.kind == timeField || (f.kind == signedField && strings.Contains(f.text, ":")):
 			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] ||
 				seen[microsecondUnit] {
 				return Interval{}, errBadFormat
@@ -242,11 +243,15 @@ func decodeInterval(env Settings, text string, rangeFields int32) (Interval, err
 			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
 				// Seconds with a fraction, as in '1.5 seconds', also count as giving the milliseconds and microseconds,
 				// so those units may not appear separately.
-				if err := cmp.Or(markSeen(millisecondUnit), markSeen(microsecondUnit)); err != nil {
+				if err := markSeen(millisecondUnit); err != nil {
+					return Interval{}, err
+				}
+				if err := markSeen(microsecondUnit); err != nil {
 					return Interval{}, err
 				}
 			}
-			if unit = u; u == hourUnit {
+			unit = u
+			if u == hourUnit {
 				unit = dayUnit // A bare number to the left of the hours counts days.
 			}
 			if u == monthUnit && strings.Contains(f.text[1:], "-") {
@@ -330,7 +335,7 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
 	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) ||
 		ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
-		whole == "" && fractionDigits == "" {
+		(whole == "" && fractionDigits == "") {
 		return 0, errBadFormat
 	}
 	v := int64(0)

@@ -78,7 +78,7 @@ func (d *datetimeDecoder) field(f datetimeField, i int, fields []datetimeField) 
 
 func (d *datetimeDecoder) setClock(text string) (err error) {
 	d.hour, d.minute, d.second, d.micros, err = clock(text, false)
-	if err == nil && (d.hour > 24 || d.hour == 24 && (d.minute > 0 || d.second > 0 || d.micros > 0)) {
+	if err == nil && (d.hour > 24 || (d.hour == 24 && (d.minute > 0 || d.second > 0 || d.micros > 0))) {
 		err = errFieldOverflow
 	}
 	return err
@@ -247,7 +247,7 @@ func (d *datetimeDecoder) digits(text string) error {
 			return err
 		}
 		d.micros, text = micros, text[:i]
-	} else if d.have&haveDate != haveDate && !d.onlyTime || d.onlyTime && len(text) == 8 {
+	} else if (d.have&haveDate != haveDate && !d.onlyTime) || (d.onlyTime && len(text) == 8) {
 		if len(text) < 6 {
 			return errBadFormat
 		}
@@ -264,7 +264,7 @@ func (d *datetimeDecoder) digits(text string) error {
 		d.twoDigitYear = n-4 == 2
 		return d.markSeen(haveDate)
 	}
-	if d.have&haveTime != 0 || len(text) != 6 && len(text) != 4 {
+	if d.have&haveTime != 0 || (len(text) != 6 && len(text) != 4) {
 		return errBadFormat
 	}
 	text += "00"
@@ -275,8 +275,8 @@ func (d *datetimeDecoder) digits(text string) error {
 		}
 	}
 	if err == nil &&
-		(d.hour > 24 || d.minute > 59 || d.second > 60 || d.hour == 24 &&
-			(d.minute > 0 || d.second > 0 || d.micros > 0)) {
+		(d.hour > 24 || d.minute > 59 || d.second > 60 || (d.hour == 24 &&
+			(d.minute > 0 || d.second > 0 || d.micros > 0))) {
 		err = errFieldOverflow
 	}
 	if err != nil {
@@ -321,7 +321,7 @@ func (d *datetimeDecoder) numberField(text string) error {
 		d.timeMark = false
 		return d.digits(text)
 	case d.onlyTime && d.have&haveTime == 0 &&
-		(len(text) == 4 || len(text) == 6 || point >= 0 && (point == 6 || point == 4)):
+		(len(text) == 4 || len(text) == 6 || (point >= 0 && (point == 6 || point == 4))):
 		return d.digits(text)
 	case point >= 0 && d.have&haveDate == 0 && !d.onlyTime && strings.Count(text, ".") == 1 && point <= 4 &&
 		len(text)-point-1 <= 3:
@@ -373,7 +373,7 @@ func (d *datetimeDecoder) word(text string) error {
 		d.bc = w.value == 1
 		return d.markSeen(haveBC)
 	case timeMarkWord:
-		if d.have&haveDate != haveDate && !d.onlyTime || d.timeMark {
+		if (d.have&haveDate != haveDate && !d.onlyTime) || d.timeMark {
 			return errBadFormat
 		}
 		d.timeMark = true
@@ -513,7 +513,7 @@ func ParseDate(env Settings, text string) (int64, error) {
 
 // plainTimestamp is the fast path for yyyy-mm-dd hh:mm:ss[.ffffff].
 func plainTimestamp(s string) (int64, bool) {
-	if len(s) < 19 || len(s) > 26 || s[10] != ' ' || s[13] != ':' || s[16] != ':' || len(s) > 19 && s[19] != '.' {
+	if len(s) < 19 || len(s) > 26 || s[10] != ' ' || s[13] != ':' || s[16] != ':' || (len(s) > 19 && s[19] != '.') {
 		return 0, false
 	}
 	days, ok := plainDate(s[:10])

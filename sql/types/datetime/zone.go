@@ -266,7 +266,7 @@ var errZoneDisplacement = pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time
 
 // decodeZone parses ±hh[:mm[:ss]] or ±hhmm into seconds east of UTC. Minutes and seconds may be empty.
 func decodeZone(s string) (int, error) {
-	if s == "" || s[0] != '+' && s[0] != '-' {
+	if s == "" || (s[0] != '+' && s[0] != '-') {
 		return 0, errBadFormat
 	}
 	var parts [3]int

@@ -84,7 +84,7 @@ func makeACLItem(ctx *types.Context, s types.SessionFunctions, a []types.Datum) 
 	for name := range strings.SplitSeq(a[2].S, ",") {
 		name = strings.TrimSpace(name)
 		i := slices.IndexFunc(aclPrivileges, func(p aclPrivilege) bool {
-			return strings.EqualFold(name, p.name) || p.letter == 'T' && strings.EqualFold(name, "TEMP")
+			return strings.EqualFold(name, p.name) || (p.letter == 'T' && strings.EqualFold(name, "TEMP"))
 		})
 		if i < 0 {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized privilege type: \"%s\"", name)
@@ -118,9 +118,15 @@ func explodeACL(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type aclitem: %q",
 				item.S)
 		}
-		grantee, granteeErr := role(parts[1])
-		grantor, grantorErr := role(parts[3])
-		if err := cmp.Or(granteeErr, grantorErr, ctx.Reserve(int64(len(parts[2]))*aclRowBytes)); err != nil {
+		grantee, err := role(parts[1])
+		if err != nil {
+			return nil, err
+		}
+		grantor, err := role(parts[3])
+		if err != nil {
+			return nil, err
+		}
+		if err := ctx.Reserve(int64(len(parts[2])) * aclRowBytes); err != nil {
 			return nil, err
 		}
 		for _, p := range aclPrivileges {

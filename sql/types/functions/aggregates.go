@@ -144,7 +144,7 @@ func (s *decimalSum) Add(_ *types.Context, a []types.Datum) error {
 		return nil
 	}
 	v := a[0].Decimal()
-	s.mixedScales = s.mixedScales || s.n > 1 && v.Exponent != s.exponent
+	s.mixedScales = s.mixedScales || (s.n > 1 && v.Exponent != s.exponent)
 	s.exponent = v.Exponent
 	s.addDecimal(v)
 	return nil
@@ -152,7 +152,8 @@ func (s *decimalSum) Add(_ *types.Context, a []types.Datum) error {
 
 // Remove fails if the values have different scales, because the sum's scale is the largest of those that remain.
 func (s *decimalSum) Remove(a []types.Datum) bool {
-	if s.n--; s.n == 0 || s.mixedScales || s.nan || s.positive || s.negative {
+	s.n--
+	if s.n == 0 || s.mixedScales || s.nan || s.positive || s.negative {
 		return false
 	}
 	v := apd.New(a[0].I, 0)
@@ -189,7 +190,7 @@ func (s *decimalSum) Result(*types.Context) (types.Datum, error) {
 	}
 	s.flush()
 	switch {
-	case s.nan || s.positive && s.negative:
+	case s.nan || (s.positive && s.negative):
 		return types.Decimal(numericNaN), nil
 	case s.positive || s.negative:
 		return types.Decimal(&apd.Decimal{Form: apd.Infinite, Negative: s.negative}), nil
@@ -318,7 +319,7 @@ func (e *extremum) Add(ctx *types.Context, a []types.Datum) error {
 		order = ascending * e.sign
 	}
 	// As in PostgreSQL, the last of equal values is the result, except for the type character.
-	if order > 0 || order == 0 && e.t.OID != types.BPCharOID {
+	if order > 0 || (order == 0 && e.t.OID != types.BPCharOID) {
 		e.best, e.some = a[0], true
 	}
 	return nil

@@ -98,7 +98,8 @@ func (h *hypothetical) Add(ctx *types.Context, a []types.Datum) error {
 	case c == 0:
 		h.peers++
 	case c < 0:
-		if h.before++; h.last == nil || h.compare(ctx, h.last, row) != 0 {
+		h.before++
+		if h.last == nil || h.compare(ctx, h.last, row) != 0 {
 			h.groups++
 			h.last = append(h.last[:0], row...)
 		}

@@ -89,7 +89,7 @@ func (s *decimalDeviation) Add(_ *types.Context, a []types.Datum) error {
 }
 
 func (s *decimalDeviation) Result(*types.Context) (types.Datum, error) {
-	if s.n == 0 || s.sample && s.n == 1 {
+	if s.n == 0 || (s.sample && s.n == 1) {
 		return types.DNull, nil
 	}
 	if s.special {
@@ -155,7 +155,7 @@ func (s *floatDeviation) Add(_ *types.Context, a []types.Datum) error {
 }
 
 func (s *floatDeviation) Result(*types.Context) (types.Datum, error) {
-	if s.n == 0 || s.sample && s.n == 1 {
+	if s.n == 0 || (s.sample && s.n == 1) {
 		return types.DNull, nil
 	}
 	divisor := s.n
@@ -204,9 +204,9 @@ func (r *regression) Add(_ *types.Context, a []types.Datum) error {
 		sxx, syy, sxy := r.sxx+dx*dx*scale, r.syy+dy*dy*scale, r.sxy+dx*dy*scale
 		if math.IsInf(sx, 0) || math.IsInf(sxx, 0) || math.IsInf(sy, 0) || math.IsInf(syy, 0) || math.IsInf(sxy, 0) {
 			finite := func(v, previous float64) bool { return !math.IsInf(v, 0) && !math.IsInf(previous, 0) }
-			if (math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx) ||
-				(math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy) ||
-				math.IsInf(sxy, 0) && finite(x, r.sx) && finite(y, r.sy) {
+			if ((math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx)) ||
+				((math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy)) ||
+				(math.IsInf(sxy, 0) && finite(x, r.sx) && finite(y, r.sy)) {
 				return errOverflow()
 			}
 			unusable := func(v float64) float64 {

@@ -1,7 +1,6 @@
 package functions
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -78,7 +77,12 @@ func sortArray(args []*types.T, _ *types.T) types.EvalFunc {
 			if x.Null || y.Null {
 				return nullOrder * int(types.Bool(x.Null).I-types.Bool(y.Null).I)
 			}
-			err = cmp.Or(err, ctx.Interrupted(), types.CheckOrdered(t, x, y))
+			if err == nil {
+				err = ctx.Interrupted()
+			}
+			if err == nil {
+				err = types.CheckOrdered(t, x, y)
+			}
 			if err != nil {
 				return 0
 			}

@@ -258,7 +258,8 @@ func decodeBase64(s string) (types.Datum, error) {
 				"invalid symbol \"%s\" found while decoding base64 sequence", s[i:i+size])
 		}
 		buffer = buffer<<6 | uint32(value)
-		if count++; count == 4 {
+		count++
+		if count == 4 {
 			out = append(out, byte(buffer>>16))
 			if padding == 0 || padding > 1 {
 				out = append(out, byte(buffer>>8))

@@ -404,7 +404,7 @@ var sizeUnits = []struct {
 func prettySize(size int64) string {
 	for i, unit := range sizeUnits {
 		magnitude := max(size, -size)
-		if i == len(sizeUnits)-1 || magnitude >= 0 && magnitude < unit.limit {
+		if i == len(sizeUnits)-1 || (magnitude >= 0 && magnitude < unit.limit) {
 			if unit.round {
 				if size >= 0 {
 					size = (size + 1) / 2
@@ -462,10 +462,10 @@ func prettyNumericSize(d *apd.Decimal) string {
 // sizeBytes implements pg_size_bytes, which parses a size such as "1.5 GB".
 func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	s := strings.TrimSpace(a[0].S)
+	holds := func(i int, among string) bool { return i < len(s) && strings.IndexByte(among, s[i]) >= 0 }
+	beginsExponent := func(i int) bool { return holds(i, "eE") && holds(i+1, "0123456789+-") }
 	end := 0
-	for end < len(s) &&
-		(s[end] >= '0' && s[end] <= '9' || strings.IndexByte("+-.", s[end]) >= 0 || (s[end] == 'e' || s[end] == 'E') &&
-			end+1 < len(s) && (s[end+1] >= '0' && s[end+1] <= '9' || s[end+1] == '-' || s[end+1] == '+')) {
+	for holds(end, "0123456789+-.") || beginsExponent(end) {
 		end++
 	}
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid size: \"%s\"", a[0].S)
@@ -480,7 +480,7 @@ func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	if unit := strings.TrimSpace(s[end:]); unit != "" {
 		bits := -1
 		for _, u := range sizeUnits {
-			if strings.EqualFold(u.name, unit) || u.bits == 0 && strings.EqualFold("B", unit) {
+			if strings.EqualFold(u.name, unit) || (u.bits == 0 && strings.EqualFold("B", unit)) {
 				bits = u.bits
 			}
 		}

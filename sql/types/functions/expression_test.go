@@ -134,7 +134,8 @@ func evaluateText(expression string) (text string) {
 	}
 	rows := make([]string, len(values))
 	for i, v := range values {
-		if rows[i] = "NULL"; !v.Null {
+		rows[i] = "NULL"
+		if !v.Null {
 			rows[i] = string(types.AppendText(nil, newContext(), t, v))
 		}
 	}
@@ -247,7 +248,7 @@ func (e *evaluator) convert(v types.Datum, from, to *types.T, context types.Cast
 		}
 		return types.Parse(e.ctx, to, v.S)
 	}
-	if from.OID == to.OID && to.Typmod < 0 || to.IsPseudo() {
+	if (from.OID == to.OID && to.Typmod < 0) || to.IsPseudo() {
 		return v, nil
 	}
 	cast, ok := types.FindCast(from, to, context)

@@ -183,7 +183,7 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 		}
 		return types.DNull, pgerror.New(pgerror.InvalidParameterValue, what)
 	}
-	if len(path.Elems) == 0 || len(v.Items)+len(v.Fields) == 0 && edit.set && !edit.create {
+	if len(path.Elems) == 0 || (len(v.Items)+len(v.Fields) == 0 && edit.set && !edit.create) {
 		return target, nil
 	}
 	if !edit.remove {
@@ -249,7 +249,7 @@ func (e jsonEdit) applyToArray(v *json.Value, i int) {
 	switch inside := i >= 0 && i < len(v.Items); {
 	case e.remove && inside:
 		v.Items = slices.Delete(v.Items, i, i+1)
-	case e.remove || e.set && !inside && !e.create:
+	case e.remove || (e.set && !inside && !e.create):
 	case e.set && inside:
 		v.Items[i] = *e.value
 	case e.after && inside:

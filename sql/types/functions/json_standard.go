@@ -1,7 +1,6 @@
 package functions
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unsafe"
@@ -82,7 +81,7 @@ func returnJSON(ctx *types.Context, t *types.T, text string) (types.Datum, error
 func hasDuplicateKey(v *json.Value) bool {
 	seen := make(map[string]bool, len(v.Fields))
 	for key, child := range v.Children {
-		if v.Kind == json.Object && seen[key] || hasDuplicateKey(child) {
+		if (v.Kind == json.Object && seen[key]) || hasDuplicateKey(child) {
 			return true
 		}
 		seen[key] = true
@@ -358,7 +357,7 @@ func pathQuery(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 		return types.DNull, false, err
 	}
 	wrap := c.options.Has(types.JSONUnconditionalWrapper) ||
-		c.options.Has(types.JSONConditionalWrapper) && len(found) > 1
+		(c.options.Has(types.JSONConditionalWrapper) && len(found) > 1)
 	if len(found) > 1 && !wrap {
 		return types.DNull, false, pgerror.New(pgerror.MoreThanOneJSONItem,
 			"JSON path expression in JSON_QUERY must return single item when no wrapper is requested").
@@ -374,7 +373,10 @@ func pathQuery(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 			b = append(b, ", "...)
 		}
 		b, err = item.AppendJSONB(b)
-		if err = cmp.Or(err, reserveText(ctx, 2*int64(len(b)))); err != nil {
+		if err != nil {
+			return types.DNull, false, err
+		}
+		if err = reserveText(ctx, 2*int64(len(b))); err != nil {
 			return types.DNull, false, err
 		}
 	}

@@ -73,7 +73,7 @@ func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 	for _, n := range timeFormatOf(format).nodes {
 		timed = timed || isClockPattern(n.upper)
 		isZone := strings.HasPrefix(n.upper, "TZ") || n.upper == "OF"
-		dated = dated || n.pattern != "" && !isClockPattern(n.upper) && !isZone
+		dated = dated || (n.pattern != "" && !isClockPattern(n.upper) && !isZone)
 		if n.pattern == "" && !n.quoted && !strings.Contains("-./,':; ", n.text) {
 			return nil, errFormat("invalid datetime format separator: \"%s\"", n.text)
 		}
@@ -86,7 +86,7 @@ func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 		return nil, errFormat("datetime format is zoned but not timed")
 	case !dated && !timed:
 		return nil, errFormat("datetime format is not dated and not timed")
-	case days < minimumDate || days >= endDate || timed && days >= endTimestamp/microsPerDay:
+	case days < minimumDate || days >= endDate || (timed && days >= endTimestamp/microsPerDay):
 		return nil, errTimestampRange()
 	}
 	m := &types.PathDatetime{
@@ -99,7 +99,8 @@ func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 		m.Type, m.Value = types.Date, types.Int(days)
 	}
 	if !dated {
-		if m.Type, m.Value = types.Time, types.Int(micros); zoned {
+		m.Type, m.Value = types.Time, types.Int(micros)
+		if zoned {
 			m.Type, m.Value = types.TimeTZ, types.TimeTZOf(micros, offset)
 		}
 	}

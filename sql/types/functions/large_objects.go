@@ -131,5 +131,6 @@ func withLargeObject(
 	if _, err = s.SeekLargeObject(ctx.Ctx, descriptor, offset, io.SeekStart); err == nil {
 		err = use(descriptor)
 	}
-	return cmp.Or(err, s.CloseLargeObject(descriptor))
+	closeErr := s.CloseLargeObject(descriptor)
+	return cmp.Or(err, closeErr)
 }

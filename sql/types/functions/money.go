@@ -33,7 +33,8 @@ func numberInWords(n uint64) string {
 	rest := n % 100
 	below := smallNumbers[min(rest, 19)]
 	if rest >= 20 {
-		if below = tens[rest/10]; rest%10 != 0 {
+		below = tens[rest/10]
+		if rest%10 != 0 {
 			below += " " + smallNumbers[rest%10]
 		}
 	}

@@ -80,7 +80,8 @@ func mergeNetworks(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	common := 0
 	for i := range x {
 		same := bits.LeadingZeros8(x[i] ^ y[i])
-		if common += same; same < 8 {
+		common += same
+		if same < 8 {
 			break
 		}
 	}
@@ -107,7 +108,7 @@ func abbreviateNetwork(n types.Network) string {
 	}
 	start, length := longestZeros(words)
 	embedded := length != len(words) && start == 0 &&
-		(length == 6 || length == 5 && words[5] == 0xffff || length == 7 && words[7] > 0xff && words[7]&0xff != 1)
+		(length == 6 || (length == 5 && words[5] == 0xffff) || (length == 7 && words[7] > 0xff && words[7]&0xff != 1))
 	var b strings.Builder
 	for i, w := range words {
 		switch {
@@ -142,7 +143,8 @@ func abbreviateNetwork(n types.Network) string {
 func longestZeros(words []int) (start, length int) {
 	run := 0
 	for i, w := range words {
-		if run++; w != 0 {
+		run++
+		if w != 0 {
 			run = 0
 		}
 		if run > length {

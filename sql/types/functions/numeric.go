@@ -93,7 +93,7 @@ var exact = apd.Context{Precision: 0, MaxExponent: apd.MaxExponent, MinExponent:
 func add(a, b *apd.Decimal) *apd.Decimal {
 	if a.Form != apd.Finite || b.Form != apd.Finite {
 		switch {
-		case isNaN(a) || isNaN(b) || a.Form == apd.Infinite && b.Form == apd.Infinite && a.Negative != b.Negative:
+		case isNaN(a) || isNaN(b) || (a.Form == apd.Infinite && b.Form == apd.Infinite && a.Negative != b.Negative):
 			return numericNaN
 		case a.Form == apd.Infinite:
 			return a
@@ -343,7 +343,7 @@ func defineNumericPowers(d Definitions) {
 	})
 	exp := decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
 		switch {
-		case isNaN(x) || x.Form == apd.Infinite && !x.Negative:
+		case isNaN(x) || (x.Form == apd.Infinite && !x.Negative):
 			return x, nil
 		case x.Form == apd.Infinite:
 			return numericZero, nil
@@ -415,7 +415,7 @@ func defineNumericDivision(d Definitions) {
 	div := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		x, y := a[0].Decimal(), a[1].Decimal()
 		switch {
-		case isNaN(x) || isNaN(y) || x.Form == apd.Infinite && y.Form == apd.Infinite:
+		case isNaN(x) || isNaN(y) || (x.Form == apd.Infinite && y.Form == apd.Infinite):
 			return types.Decimal(numericNaN), nil
 		case y.IsZero():
 			return types.DNull, errDivisionByZero()

@@ -1,8 +1,6 @@
 package functions
 
 import (
-	"cmp"
-
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -41,7 +39,10 @@ func EachRow(
 	for {
 		row, ok, err := rows.Next()
 		if err == nil && ok {
-			err = cmp.Or(ctx.Interrupted(), visit(columns, row))
+			err = ctx.Interrupted()
+			if err == nil {
+				err = visit(columns, row)
+			}
 		}
 		if err != nil || !ok {
 			return columns, err

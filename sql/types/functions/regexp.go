@@ -67,7 +67,8 @@ func (p *pattern) all(ctx *types.Context, s string, from, limit int) ([][]int, e
 		if err := ctx.Interrupted(); err != nil {
 			return nil, err
 		}
-		if from = m[1]; m[0] == m[1] { // After an empty match, advance by one character.
+		from = m[1]
+		if m[0] == m[1] { // After an empty match, advance by one character.
 			_, size := utf8.DecodeRuneInString(s[from:])
 			from += max(size, 1)
 		}
@@ -213,7 +214,7 @@ func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]typ
 	parts := make([]types.Datum, 0, len(found)+1)
 	end := 0
 	for _, m := range found {
-		if m[0] >= len(s) && m[1] == m[0] || m[1] <= end {
+		if (m[0] >= len(s) && m[1] == m[0]) || m[1] <= end {
 			continue
 		}
 		parts = append(parts, types.String(s[end:m[0]]))

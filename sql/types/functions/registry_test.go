@@ -10,7 +10,8 @@ func TestDeclarations(t *testing.T) {
 	implementations := define()
 	seen := make(map[string]bool)
 	for _, f := range parseDeclarations(declarationData) {
-		if seen[f.signature()] = true; implementations[f.signature()] == nil {
+		seen[f.signature()] = true
+		if implementations[f.signature()] == nil {
 			t.Errorf("pg_proc.tsv has %s, which isn't implemented", f.signature())
 		}
 	}

@@ -21,7 +21,8 @@ func (s *fakeSession) NextValue(context.Context, types.OID, types.Call) (int64, 
 }
 
 func (s *fakeSession) SetValue(_ context.Context, _ types.OID, value int64, called bool) error {
-	if s.sequence = value; !called {
+	s.sequence = value
+	if !called {
 		s.sequence--
 	}
 	return nil

@@ -84,11 +84,11 @@ type integerSeries struct {
 }
 
 func (s *integerSeries) Next() ([]types.Datum, bool, error) {
-	if s.done || s.step > 0 && s.next > s.end || s.step < 0 && s.next < s.end {
+	if s.done || (s.step > 0 && s.next > s.end) || (s.step < 0 && s.next < s.end) {
 		return nil, false, nil
 	}
 	s.row[0] = types.Int(s.next)
-	if s.step > 0 && s.next > s.limit-s.step || s.step < 0 && s.next < -s.limit-1-s.step {
+	if (s.step > 0 && s.next > s.limit-s.step) || (s.step < 0 && s.next < -s.limit-1-s.step) {
 		s.done = true
 	} else {
 		s.next += s.step
@@ -115,7 +115,7 @@ func numericSeries(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 	}
 	next, end := a[0].Decimal(), a[1].Decimal()
 	return FuncRows(func() ([]types.Datum, bool, error) {
-		if order := next.Cmp(end); !step.Negative && order > 0 || step.Negative && order < 0 {
+		if order := next.Cmp(end); (!step.Negative && order > 0) || (step.Negative && order < 0) {
 			return nil, false, nil
 		}
 		v := next
@@ -134,7 +134,7 @@ func timeSeries(a []types.Datum, location *time.Location) (types.RowSource, erro
 		return nil, errStepZero()
 	}
 	return FuncRows(func() ([]types.Datum, bool, error) {
-		if sign > 0 && next > end || sign < 0 && next < end {
+		if (sign > 0 && next > end) || (sign < 0 && next < end) {
 			return nil, false, nil
 		}
 		v := next

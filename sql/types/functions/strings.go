@@ -288,7 +288,8 @@ func splitPart(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n += int64(strings.Count(s, separator)) + 2
 	}
 	for part := range strings.SplitSeq(s, separator) {
-		if n--; n == 0 {
+		n--
+		if n == 0 {
 			return types.String(part), nil
 		}
 	}
@@ -316,7 +317,8 @@ func translate(s, from, to string) string {
 	mapping := map[rune]rune{}
 	for _, r := range from {
 		target, size := utf8.DecodeRuneInString(to)
-		if to = to[size:]; size == 0 {
+		to = to[size:]
+		if size == 0 {
 			target = -1
 		}
 		if _, seen := mapping[r]; !seen {

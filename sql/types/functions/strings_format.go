@@ -302,7 +302,7 @@ func parseIdentifiers(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		default:
 			end := 0
 			for end < len(s) &&
-				(isIdentifierStart(s[end]) || end > 0 && (s[end] == '$' || s[end] >= '0' && s[end] <= '9')) {
+				(isIdentifierStart(s[end]) || (end > 0 && (s[end] == '$' || (s[end] >= '0' && s[end] <= '9')))) {
 				end++
 			}
 			if end == 0 {
@@ -348,7 +348,7 @@ func quotedPart(s string) (part, rest string, ok bool) {
 }
 
 func isIdentifierStart(c byte) bool {
-	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+	return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c >= 0x80
 }
 
 func asciiLower(s string) string {

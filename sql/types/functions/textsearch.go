@@ -1,7 +1,6 @@
 package functions
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -312,7 +311,8 @@ func defineTSQueries(d Definitions) {
 		if q == nil {
 			return types.String(""), nil
 		}
-		if q = q.WithoutNegations(); q == nil {
+		q = q.WithoutNegations()
+		if q == nil {
 			return types.String("T"), nil
 		}
 		return types.String(q.String()), nil
@@ -394,7 +394,10 @@ func defineHeadlines(d Definitions) {
 				err = replaceStrings(v, func(text string) (string, error) {
 					text, err := textsearch.Headline(ctx, c, text, q, optionsOf(a))
 					bytes += 3 * int64(len(text))
-					return text, cmp.Or(err, ctx.Reserve(bytes))
+					if err != nil {
+						return text, err
+					}
+					return text, ctx.Reserve(bytes)
 				})
 				if err != nil {
 					return types.DNull, err
@@ -494,8 +497,10 @@ func debugRows(c *textsearch.Configuration, text string) types.RowSource {
 		var consulted []types.Datum
 		first, lexemes := types.DNull, types.DNull
 		for i, dictionary := range c.Dictionaries(token.Type) {
-			if consulted = append(consulted, types.Int(int64(dictionary.OID))); lexemes.Null {
-				if lexemes = lexemeArray(dictionary, token.Text); !lexemes.Null {
+			consulted = append(consulted, types.Int(int64(dictionary.OID)))
+			if lexemes.Null {
+				lexemes = lexemeArray(dictionary, token.Text)
+				if !lexemes.Null {
 					first = consulted[i]
 				}
 			}

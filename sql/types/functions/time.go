@@ -325,7 +325,7 @@ func defineTimeConstructors(d Definitions) {
 	}
 	timeOfDay := func(hour, minute int64, second float64) (int64, error) {
 		if hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || hour > 24 ||
-			hour == 24 && (minute > 0 || second > 0) {
+			(hour == 24 && (minute > 0 || second > 0)) {
 			return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "time field value out of range: %d:%02d:%02g", hour,
 				minute, second)
 		}

@@ -73,7 +73,8 @@ func (c *formatCache[F]) get(text string, parse func(string) (F, error)) (F, err
 	p := place.Load()
 	if p == nil || p.text != text {
 		p = &parsedFormat[F]{text: strings.Clone(text)}
-		if p.format, p.err = parse(p.text); p.err == nil && len(text) <= maxKeptFormatBytes {
+		p.format, p.err = parse(p.text)
+		if p.err == nil && len(text) <= maxKeptFormatBytes {
 			place.Store(p)
 		}
 	}

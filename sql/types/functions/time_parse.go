@@ -112,10 +112,10 @@ func (r *timeReader) outOfRange() error {
 }
 
 func isSeparator(c byte) bool {
-	return c > ' ' && c < 0x7f && !(c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z')
+	return c > ' ' && c < 0x7f && !((c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'))
 }
 
-func isBlank(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
+func isBlank(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') }
 
 // skipBlanks skips white space and returns the number of bytes skipped.
 func (r *timeReader) skipBlanks() int {
@@ -231,7 +231,7 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 	invalid := func() *pgerror.Error {
 		return errFormat("invalid value \"%s\" for \"%s\"", s[:min(width, len(s))], n.pattern)
 	}
-	if end == 0 || end == 1 && (s[0] == '-' || s[0] == '+') {
+	if end == 0 || (end == 1 && (s[0] == '-' || s[0] == '+')) {
 		return 0, 0, invalid().WithDetail("Value must be an integer.")
 	}
 	if !slurp && end < width {

@@ -24,7 +24,7 @@ func defineXML(d Definitions) {
 	})
 	for _, form := range []string{"", "_document", "_content"} {
 		d.Scalar("xml_is_well_formed"+form+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			_, err := xml.Parse(a[0].S, form == "_document" || form == "" && ctx.IsSet("xmloption", "document"))
+			_, err := xml.Parse(a[0].S, form == "_document" || (form == "" && ctx.IsSet("xmloption", "document")))
 			return isWellFormed(err)
 		})
 	}
@@ -155,7 +155,8 @@ func xmlSyntax() []types.Overload {
 		},
 	}
 	for i := range list {
-		if list[i].OID = firstXMLSyntaxOID + types.OID(i); list[i].Return == nil {
+		list[i].OID = firstXMLSyntaxOID + types.OID(i)
+		if list[i].Return == nil {
 			list[i].Return = types.XML
 		}
 	}
@@ -305,7 +306,8 @@ func xmlRoot(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.DNull, nil
 	}
 	d, body := xml.CutDeclaration(a[0].S)
-	if d.Version = ""; !a[1].Null {
+	d.Version = ""
+	if !a[1].Null {
 		d.Version = a[1].S
 	}
 	if standalone, given := map[int64]string{0: "yes", 1: "no", 2: ""}[a[2].I]; given {

@@ -19,7 +19,7 @@ func less(a, b float64) bool { return a+tolerance < b }
 func lessOrSame(a, b float64) bool { return a <= b+tolerance }
 
 // before reports whether a < b in PostgreSQL's order of float8, in which NaN is greater than every number.
-func before(a, b float64) bool { return a < b || b != b && a == a }
+func before(a, b float64) bool { return a < b || (b != b && a == a) }
 
 func minimum(a, b float64) float64 {
 	if before(b, a) {

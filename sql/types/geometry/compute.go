@@ -9,8 +9,8 @@ import (
 
 // is reports whether two points are equal. NaN equals NaN here.
 func (p Point) is(q Point) bool {
-	exactly := func(a, b float64) bool { return a == b || a != a && b != b }
-	return same(p.X, q.X) && same(p.Y, q.Y) || exactly(p.X, q.X) && exactly(p.Y, q.Y)
+	exactly := func(a, b float64) bool { return a == b || (a != a && b != b) }
+	return (same(p.X, q.X) && same(p.Y, q.Y)) || (exactly(p.X, q.X) && exactly(p.Y, q.Y))
 }
 
 func (c *arithmetic) add(p, q Point) Point { return Point{c.plus(p.X, q.X), c.plus(p.Y, q.Y)} }
@@ -77,7 +77,8 @@ func (c *arithmetic) lineThrough(p, q Point) Line { return c.line(p, c.slope(p, 
 // crossing returns the intersection of two lines, or false if they are parallel or identical.
 func (c *arithmetic) crossing(l, m Line) (Point, bool) {
 	if isZero(l.B) {
-		if l, m = m, l; isZero(l.B) {
+		l, m = m, l
+		if isZero(l.B) {
 			return Point{}, false
 		}
 	}

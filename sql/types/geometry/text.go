@@ -34,7 +34,8 @@ func (r *reader) skip(c byte, spaces bool) bool {
 	if r.rest == "" || r.rest[0] != c {
 		return false
 	}
-	if r.rest = r.rest[1:]; spaces {
+	r.rest = r.rest[1:]
+	if spaces {
 		r.rest = space(r.rest)
 	}
 	return true
@@ -51,7 +52,8 @@ func (r *reader) number() float64 {
 		return 0
 	}
 	v, rest, err := r.float(r.rest)
-	if r.rest = rest; pgerror.Code(err) == pgerror.InvalidTextRepresentation {
+	r.rest = rest
+	if pgerror.Code(err) == pgerror.InvalidTextRepresentation {
 		r.fail()
 	} else if err != nil {
 		r.err = err
@@ -76,11 +78,13 @@ func (r *reader) point() Point {
 func (r *reader) points(count int, mayBeOpen bool) (points []Point, open bool) {
 	r.rest = space(r.rest)
 	enclosed := false
-	if open = r.skip('[', false); open && !mayBeOpen {
+	open = r.skip('[', false)
+	if open && !mayBeOpen {
 		r.fail()
 	} else if strings.HasPrefix(r.rest, "(") {
 		inner := space(r.rest[1:])
-		if enclosed = strings.HasPrefix(inner, "(") || strings.LastIndexByte(r.rest, '(') == 0; enclosed && !open {
+		enclosed = strings.HasPrefix(inner, "(") || strings.LastIndexByte(r.rest, '(') == 0
+		if enclosed && !open {
 			r.rest = inner
 		}
 	}
@@ -205,7 +209,8 @@ func (r *reader) circle() Circle {
 	}
 	c := Circle{Center: r.point()}
 	r.skip(',', false)
-	if c.Radius = r.number(); c.Radius < 0 {
+	c.Radius = r.number()
+	if c.Radius < 0 {
 		r.fail()
 	}
 	if enclosed && !r.skip('>', true) {

@@ -42,7 +42,8 @@ func (v *Value) WithPart(path []string, level int, part *Value) (*Value, error) 
 				"path element at position %d is not an integer: \"%s\"", level+1, key)
 		}
 		if at < 0 {
-			if at += int64(len(v.Items)); at < 0 {
+			at += int64(len(v.Items))
+			if at < 0 {
 				return nil, pgerror.Newf(pgerror.InvalidParameterValue,
 					"path element at position %d is out of range: %s", level+1, key)
 			}

@@ -244,7 +244,8 @@ func (p *parser) value(what string) (Value, error) {
 }
 
 func (p *parser) enter() error {
-	if p.depth++; p.depth > MaxDepth {
+	p.depth++
+	if p.depth > MaxDepth {
 		return pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
 	}
 	return nil
@@ -353,7 +354,7 @@ func (p *parser) number() error {
 		i++
 	}
 	digits := ascii.SpanOf(s[i:], ascii.IsDigit)
-	bad := digits == 0 || digits > 1 && s[i] == '0'
+	bad := digits == 0 || (digits > 1 && s[i] == '0')
 	i += digits
 	if i < len(s) && s[i] == '.' {
 		n := ascii.SpanOf(s[i+1:], ascii.IsDigit)

@@ -26,7 +26,8 @@ func Skip(s string) string {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return s[i:]
 			}
 		case ',', ':':
@@ -210,7 +211,8 @@ func Element(s string, i int64) string {
 		i += ArrayLength(s)
 	}
 	for value, s := Next(s); value != ""; value, s = Next(s) {
-		if i--; i == -1 {
+		i--
+		if i == -1 {
 			return value
 		}
 	}
@@ -226,7 +228,7 @@ func Contains(limiter limit.Limiter, s, part string) bool {
 		return true
 	case IsNumber(s) && IsNumber(part):
 		return WithoutTrailingZeros(s) == WithoutTrailingZeros(part)
-	case s[0] != part[0] || s[0] != '[' && s[0] != '{':
+	case s[0] != part[0] || (s[0] != '[' && s[0] != '{'):
 		return false
 	}
 	for wanted, rest := Next(part); wanted != ""; wanted, rest = Next(rest) {
@@ -241,7 +243,8 @@ func Contains(limiter limit.Limiter, s, part string) bool {
 		}
 		key, _ := Unquote(wanted) // cannot fail, because stored jsonb has only valid escapes
 		mine := jsonbField(s, key)
-		if wanted, rest = Next(rest); mine == "" || !Contains(limiter, mine, wanted) {
+		wanted, rest = Next(rest)
+		if mine == "" || !Contains(limiter, mine, wanted) {
 			return false
 		}
 	}
@@ -314,7 +317,7 @@ func HasKey(limiter limit.Limiter, text, key string) bool {
 		return jsonbField(text, key) != ""
 	}
 	quoted := string(AppendString(nil, key))
-	return text == quoted || text[0] == '[' && HasElement(limiter, text, quoted)
+	return text == quoted || (text[0] == '[' && HasElement(limiter, text, quoted))
 }
 
 // Unquote returns the value of the JSON text of a string, and the text of any other value unchanged.

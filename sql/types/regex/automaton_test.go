@@ -34,7 +34,7 @@ func TestAutomatonAgreesWithNFA(t *testing.T) {
 				text += string(characters[random.IntN(len(characters))])
 			}
 			want, err := e.simulate(limit.None, text, 0)
-			if got, ok := a.matches(text); err != nil || ok && got != (want != nil) {
+			if got, ok := a.matches(text); err != nil || (ok && got != (want != nil)) {
 				t.Fatalf("%q in %q with %+v: got %v, want %v, %v", pattern, text, options, got, want, err)
 			} else if ok {
 				answered++

@@ -52,7 +52,8 @@ func (m *matcher) attempt(f func() bool) bool {
 	// limiter has no memory budget, because a stack overflow would crash the process.
 	const frameBytes, maximumHeld = 1024, 256 << 20
 	defer m.returnTo(m.held)
-	if m.steps += len(m.groups) / 16; m.held > maximumHeld && m.err == nil {
+	m.steps += len(m.groups) / 16
+	if m.held > maximumHeld && m.err == nil {
 		m.err = errTooLong()
 	}
 	if !m.take(&m.held, frameBytes+8*len(m.groups)) {

@@ -96,7 +96,7 @@ func FuzzMatch(f *testing.F) {
 			t.Fatalf("%q in %q: got %v", pattern, text, found)
 		}
 		for _, bound := range found {
-			if bound != -1 && (bound < found[0] && !e.references || bound > len(text)) {
+			if bound != -1 && ((bound < found[0] && !e.references) || bound > len(text)) {
 				t.Fatalf("%q in %q: got %v", pattern, text, found)
 			}
 		}

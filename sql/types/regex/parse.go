@@ -277,7 +277,8 @@ func (p *parser) alternatives() (*node, *pgerror.Error) {
 func (p *parser) branch() (*node, *pgerror.Error) {
 	out := &node{kind: sequence}
 	for {
-		if p.parts++; p.parts > maximumProgram {
+		p.parts++
+		if p.parts > maximumProgram {
 			return nil, errTooComplex()
 		}
 		if err := p.blanks(); err != nil {
@@ -299,6 +300,14 @@ func (p *parser) branch() (*node, *pgerror.Error) {
 		}
 		out.add(part)
 	}
+}
+
+func (p *parser) atQuantifier() bool {
+	if p.at >= len(p.text) {
+		return false
+	}
+	c := p.text[p.at]
+	return strings.IndexByte("*+?", c) >= 0 || (c == '{' && p.digitAt(p.at+1))
 }
 
 func (p *parser) endsBranch() bool {
@@ -368,7 +377,7 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 		// has its own greediness.
 		out.prefers = atom.prefers
 	}
-	if p.at < len(p.text) && (strings.IndexByte("*+?", p.text[p.at]) >= 0 || p.text[p.at] == '{' && p.digitAt(p.at+1)) {
+	if p.atQuantifier() {
 		return nil, invalid("quantifier operand invalid")
 	}
 	if out.most == 0 {
@@ -406,12 +415,13 @@ func (p *parser) bounds(out *node) *pgerror.Error {
 	least, err := strconv.Atoi(low)
 	out.least, out.most = least, least
 	if ranged && err == nil {
-		if out.most = unbounded; high != "" {
+		out.most = unbounded
+		if high != "" {
 			out.most, err = strconv.Atoi(high)
 		}
 	}
 	if err != nil || out.least > maximumCount || out.most > maximumCount ||
-		out.most != unbounded && out.least > out.most {
+		(out.most != unbounded && out.least > out.most) {
 		return invalid("invalid repetition count(s)")
 	}
 	p.at += end
@@ -467,7 +477,8 @@ var lookArounds = []struct {
 }{{"(?=", false, false}, {"(?!", false, true}, {"(?<=", true, false}, {"(?<!", true, true}}
 
 func (p *parser) parenthesis() (*node, *pgerror.Error) {
-	if p.depth++; p.depth > maximumDepth {
+	p.depth++
+	if p.depth > maximumDepth {
 		return nil, errTooComplex()
 	}
 	rest := p.text[p.at:]
@@ -480,8 +491,9 @@ func (p *parser) parenthesis() (*node, *pgerror.Error) {
 			return &node{kind: lookAround, behind: l.behind, negated: l.negated, parts: []*node{inner}}, err
 		}
 	}
-	if strings.HasPrefix(rest, "(?:") || p.lookaroundDepth > 0 && !strings.HasPrefix(rest, "(?") {
-		if p.at++; strings.HasPrefix(rest, "(?:") {
+	if strings.HasPrefix(rest, "(?:") || (p.lookaroundDepth > 0 && !strings.HasPrefix(rest, "(?")) {
+		p.at++
+		if strings.HasPrefix(rest, "(?:") {
 			p.at += 2
 		}
 		return p.enclosed()
@@ -590,7 +602,7 @@ func characterEscape(s string) (rune, int, bool) {
 		digits = countDigits(s[2:], 16, 8)
 	case c >= '0' && c <= '7':
 		base, s, digits = 8, " "+s, countDigits(s[1:], 8, 3)
-	case c >= '8' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z':
+	case (c >= '8' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'):
 		return 0, 0, false
 	default:
 		r, size := utf8.DecodeRuneInString(s[1:])
@@ -629,7 +641,8 @@ func (p *parser) bracket() (*node, *pgerror.Error) {
 	p.at++
 	if p.at < len(p.text) && p.text[p.at] == '^' {
 		p.at++
-		if out.class.negated = true; p.options.DotExcludesNewline {
+		out.class.negated = true
+		if p.options.DotExcludesNewline {
 			out.class.add('\n', '\n')
 		}
 	}

@@ -65,7 +65,8 @@ func (c *compiler) emit(n *node) bool {
 		n.begin = len(c.program)
 		defer func() { n.end = len(c.program) }()
 	}
-	if c.emitted++; len(c.program) > maximumProgram || c.emitted > 10*maximumProgram {
+	c.emitted++
+	if len(c.program) > maximumProgram || c.emitted > 10*maximumProgram {
 		return false
 	}
 	if c.references > 0 && (n.kind == constraint || n.kind == lookAround) {
@@ -132,7 +133,8 @@ func (c *compiler) repeat(n *node) bool {
 	part := n.parts[0]
 	written := 0
 	once := func() bool {
-		if written++; written > 1 {
+		written++
+		if written > 1 {
 			c.copies++
 			defer func() { c.copies-- }()
 		}

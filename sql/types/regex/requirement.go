@@ -47,7 +47,7 @@ func (c *requirementCollector) add(n *node) {
 	switch r := n.class.ranges; {
 	case n.kind == characters && !n.class.negated && len(r) == 2 && r[0] == r[1]:
 		c.run = append(c.run, r[0])
-	case n.kind == sequence || n.kind == group || n.kind == alternatives && len(n.parts) == 1:
+	case n.kind == sequence || n.kind == group || (n.kind == alternatives && len(n.parts) == 1):
 		for _, part := range n.parts {
 			c.add(part)
 		}

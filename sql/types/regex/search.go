@@ -37,7 +37,8 @@ const stepsPerCheck = 100_000
 // givesUp reports whether the search must stop, because the statement was canceled or maximumSteps was exceeded. It
 // sets m.err if so, and otherwise schedules the next check.
 func (m *matcher) givesUp() bool {
-	if m.err = m.limiter.Interrupted(); m.err == nil && m.steps > maximumSteps {
+	m.err = m.limiter.Interrupted()
+	if m.err == nil && m.steps > maximumSteps {
 		m.err = errTooLong()
 	}
 	if m.err == nil {
@@ -49,7 +50,8 @@ func (m *matcher) givesUp() bool {
 // take adds bytes to counter, which is &m.held or &m.kept, and reserves the new total from the limiter. It returns
 // false if the reservation fails or the search has already failed.
 func (m *matcher) take(counter *int64, bytes int) bool {
-	if *counter += int64(bytes); m.err == nil {
+	*counter += int64(bytes)
+	if m.err == nil {
 		m.err = m.limiter.Reserve(m.held + m.kept)
 	}
 	return m.err == nil
@@ -140,7 +142,8 @@ func (m *matcher) fits(n *node, begin, end int) bool {
 // run simulates a node's instructions on text[from:limit]. It calls matched at each offset at which a match ends, in
 // order, until that returns false. If anywhere is set, a match may start at any offset until the first one is found.
 func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t thread, at int) bool) {
-	if m.steps += (n.end-n.begin)/16 + 1; m.err != nil || m.steps > m.nextCheck && m.givesUp() {
+	m.steps += (n.end-n.begin)/16 + 1
+	if m.err != nil || (m.steps > m.nextCheck && m.givesUp()) {
 		return
 	}
 	var spaces [2]threadSpace
@@ -160,10 +163,11 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 				break
 			}
 		}
-		if at >= limit || current.count == 0 && (found || !anywhere) {
+		if at >= limit || (current.count == 0 && (found || !anywhere)) {
 			return
 		}
-		if m.steps += current.count + 1; m.steps > m.nextCheck && m.givesUp() {
+		m.steps += current.count + 1
+		if m.steps > m.nextCheck && m.givesUp() {
 			return
 		}
 		r, size := utf8.DecodeRuneInString(m.text[at:])

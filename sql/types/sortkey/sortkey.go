@@ -91,7 +91,7 @@ func Value(key []byte) []byte { return key[bytes.IndexByte(key, 0)+1:] }
 // Compare returns the order of the whole keys of a and b, or Interrupted.
 func (r *Rules) Compare(statement Interrupter, a, b string) int {
 	r.prepare.Do(r.computeTables)
-	if r.contracts == nil || r.isSimple(a) && r.isSimple(b) {
+	if r.contracts == nil || (r.isSimple(a) && r.isSimple(b)) {
 		order := r.compareASCIIPrefixes(a, b)
 		if order != 0 {
 			return order
@@ -175,7 +175,7 @@ func (r *Rules) PrefixRange(prefix string) (low, high string, ok bool) {
 	for i, last := range slices.Backward(characters) {
 		// A contraction can begin with the last character, or with the one before it.
 		pair := string(characters[max(i-1, 0) : i+1])
-		if !r.endsWeights(w, string(last)) || r.contracts != nil && !r.endsWeights(w, pair) {
+		if !r.endsWeights(w, string(last)) || (r.contracts != nil && !r.endsWeights(w, pair)) {
 			continue
 		}
 		low = string(characters[:i+1])
@@ -199,9 +199,9 @@ func (r *Rules) endsWeights(w *worker, end string) bool {
 	last, _ := utf8.DecodeLastRuneInString(end)
 	if last >= endOfArabic {
 		base, _, _ := r.options.Language.Raw()
-		isKana := last >= 'ぁ' && last <= 'ん' || last >= 'ァ' && last <= 'ン'
-		return last >= '一' && last <= '龥' && base.String() != "zh" || isKana && base.String() != "ja" ||
-			last >= '가' && last <= '힣' && base.String() != "ko"
+		isKana := (last >= 'ぁ' && last <= 'ん') || (last >= 'ァ' && last <= 'ン')
+		return (last >= '一' && last <= '龥' && base.String() != "zh") || (isKana && base.String() != "ja") ||
+			(last >= '가' && last <= '힣' && base.String() != "ko")
 	}
 	ends, known := w.ends[end]
 	if known {

@@ -58,7 +58,7 @@ func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
 			a, b := shared+randomText(random), shared+randomText(random)
 			x, y := r.Weights(a), r.Weights(b)
 			want, got := slices.CompareFunc(x, y, slices.Compare), cmp.Compare(r.Key(a), r.Key(b))
-			if want != 0 && got != want || r.Compare(running{}, a, b) != got || string(Value([]byte(r.Key(a)))) != a {
+			if (want != 0 && got != want) || r.Compare(running{}, a, b) != got || string(Value([]byte(r.Key(a)))) != a {
 				t.Fatalf("%q and %q: weights %d, keys %d, Compare %d", a, b, want, got, r.Compare(running{}, a, b))
 			}
 		}

@@ -179,7 +179,7 @@ func straightQuote(c rune) rune {
 // tertiary translates a tertiary weight of the library. Those of capitals are listed in UTS #10, table 17, except
 // that a capital that a language has moved directly follows its small letter.
 func (r *Rules) tertiary(weight uint32) uint32 {
-	isUpper := weight >= 0x08 && weight <= 0x0c || weight == 0x1d || weight == commonTertiary+1
+	isUpper := (weight >= 0x08 && weight <= 0x0c) || weight == 0x1d || weight == commonTertiary+1
 	if r.options.UpperFirst && !isUpper {
 		return weight + 0x20
 	}
@@ -222,7 +222,7 @@ var variables = sync.OnceValue(func() *variableSets {
 			sets.punctuation.add(c)
 		}
 		isEmoji := c >= 0x1f300 && c < 0x1fb00 // Many of them are newer than the library's tables.
-		if greatest < firstExtender && !isAccent || isEmoji {
+		if (greatest < firstExtender && !isAccent) || isEmoji {
 			sets.symbols.add(c)
 		}
 	}
@@ -319,7 +319,7 @@ func (r *Rules) findContractions(w *worker) {
 func (r *Rules) isSimple(s string) bool {
 	previous := byte(0)
 	for _, c := range []byte(s) {
-		if c >= utf8.RuneSelf || r.contracts != nil && (r.contracts.has(previous, c) || r.ascii[c].expands) {
+		if c >= utf8.RuneSelf || (r.contracts != nil && (r.contracts.has(previous, c) || r.ascii[c].expands)) {
 			return false
 		}
 		previous = c

@@ -1,7 +1,6 @@
 package textsearch
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -197,7 +196,10 @@ func (d *Document) Add(limiter limit.Limiter, c *Configuration, text string) err
 	const wordBytes = 256
 	z := NewTokenizer(text)
 	for t, ok := z.Next(); ok; t, ok = z.Next() {
-		if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(wordBytes*int64(len(d.words)))); err != nil {
+		if err := limiter.Interrupted(); err != nil {
+			return err
+		}
+		if err := limiter.Reserve(wordBytes * int64(len(d.words))); err != nil {
 			return err
 		}
 		if len(t.Text) > maxWord {

@@ -169,7 +169,8 @@ func (d *Dictionary) set(o Option) error {
 		d.passes = !accepts
 		return err
 	case "stopwords":
-		if d.stop = stopWords[o.Value]; d.stop == nil && o.Value != "" {
+		d.stop = stopWords[o.Value]
+		if d.stop == nil && o.Value != "" {
 			return missingFile(o.Value, ".stop")
 		}
 	case "rules":
@@ -177,7 +178,8 @@ func (d *Dictionary) set(o Option) error {
 			return missingFile(o.Value, ".rules")
 		}
 	case "language":
-		if d.stem = stemmerOf(value); IsMissing(value) {
+		d.stem = stemmerOf(value)
+		if IsMissing(value) {
 			return pgerror.Unsupported("the Snowball stemmer for " + value)
 		} else if d.stem == nil {
 			return pgerror.Newf(pgerror.UndefinedObject,

@@ -1,7 +1,6 @@
 package textsearch
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -76,7 +75,8 @@ func splitOptions(text string) ([][2]string, error) {
 	rest := text
 	invalid := func() error { return pgerror.Newf(pgerror.Syntax, "invalid parameter list format: \"%s\"", text) }
 	for {
-		if rest = strings.TrimLeft(rest, ", \t\n\v\f\r"); rest == "" {
+		rest = strings.TrimLeft(rest, ", \t\n\v\f\r")
+		if rest == "" {
 			return pairs, nil
 		}
 		name, value, ok := strings.Cut(rest, "=")
@@ -86,7 +86,8 @@ func splitOptions(text string) ([][2]string, error) {
 		} else if strings.ContainsAny(name, " \t\n\v\f\r") {
 			return nil, invalid()
 		}
-		if value = strings.TrimLeft(value, " \t\n\v\f\r"); !ok || value == "" {
+		value = strings.TrimLeft(value, " \t\n\v\f\r")
+		if !ok || value == "" {
 			return nil, invalid()
 		}
 		if strings.HasPrefix(value, "E'") {
@@ -180,7 +181,13 @@ func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, opt
 		h.choose(h.best())
 	}
 	// The selection is incomplete if the statement was canceled.
-	if err := cmp.Or(h.err, limiter.Interrupted(), limiter.Reserve(h.markupBytes())); err != nil {
+	if h.err != nil {
+		return "", h.err
+	}
+	if err := limiter.Interrupted(); err != nil {
+		return "", err
+	}
+	if err := limiter.Reserve(h.markupBytes()); err != nil {
 		return "", err
 	}
 	return h.String(), nil
@@ -201,7 +208,10 @@ func (h *headline) read(c *Configuration, text string) error {
 	z := NewTokenizer(text)
 	at := 0
 	for t, ok := z.Next(); ok; t, ok = z.Next() {
-		if err := cmp.Or(h.limiter.Interrupted(), h.limiter.Reserve(tokenBytes*int64(len(h.tokens)))); err != nil {
+		if err := h.limiter.Interrupted(); err != nil {
+			return err
+		}
+		if err := h.limiter.Reserve(tokenBytes * int64(len(h.tokens))); err != nil {
 			return err
 		}
 		if len(t.Text) > maxWord {
@@ -279,7 +289,12 @@ func (h *headline) terms(n *Node, find lookup) (terms []positionSet, ok bool) {
 			either := combine(l, r, 0, 0, true)
 			either.width = max(l.width, r.width)
 			h.termBytes += int64(16 * (len(either.at) + 8))
-			h.err = cmp.Or(h.err, h.limiter.Interrupted(), h.limiter.Reserve(h.termBytes))
+			if h.err == nil {
+				h.err = h.limiter.Interrupted()
+			}
+			if h.err == nil {
+				h.err = h.limiter.Reserve(h.termBytes)
+			}
 			if h.err != nil {
 				return nil, false
 			}
@@ -361,9 +376,9 @@ func (h *headline) best() (first, last int) {
 	for begin, end := range h.covers {
 		a, b, n := h.around(begin, end)
 		covers := a <= begin && b >= end
-		if covers && !bestCovers ||
-			covers == bestCovers &&
-				(n.found > bestFound || n.found == bestFound && !h.isBadEnd(b) && h.isBadEnd(last)) {
+		if (covers && !bestCovers) ||
+			(covers == bestCovers &&
+				(n.found > bestFound || (n.found == bestFound && !h.isBadEnd(b) && h.isBadEnd(last)))) {
 			first, last, bestFound, bestCovers = a, b, n.found, covers
 		}
 	}
@@ -404,13 +419,14 @@ func (h *headline) around(begin, end int) (first, last int, n wordCount) {
 		if i > end {
 			n.add(&h.tokens[i], 1)
 		}
-		if last = i; !h.isBadEnd(i) && n.words >= h.minWords {
+		last = i
+		if !h.isBadEnd(i) && n.words >= h.minWords {
 			break
 		}
 	}
 	if n.words < h.minWords { // The document has ended, so extend backward.
 		for i = begin - 1; i >= 0; i-- {
-			if n.add(&h.tokens[i], 1); n.words >= h.maxWords || !h.isBadEnd(i) && n.words >= h.minWords {
+			if n.add(&h.tokens[i], 1); n.words >= h.maxWords || (!h.isBadEnd(i) && n.words >= h.minWords) {
 				break
 			}
 		}
@@ -469,7 +485,7 @@ func (h *headline) chooseFragments() {
 		var best *fragment
 		found, words := 0, math.MaxInt
 		for i := range all {
-			if f := &all[i]; !f.gone && (f.found > found || f.found == found && f.words < words) {
+			if f := &all[i]; !f.gone && (f.found > found || (f.found == found && f.words < words)) {
 				best, found, words = f, f.found, f.words
 			}
 		}
@@ -480,7 +496,7 @@ func (h *headline) chooseFragments() {
 		first, last := h.stretch(best)
 		h.choose(first, last)
 		for i := range all {
-			all[i].gone = all[i].gone || all[i].first <= last && all[i].last >= first
+			all[i].gone = all[i].gone || (all[i].first <= last && all[i].last >= first)
 		}
 	}
 	if !some {
@@ -523,7 +539,8 @@ func (h *headline) String() string {
 			continue
 		}
 		if t.chosen && !shows {
-			if fragments++; fragments > 1 {
+			fragments++
+			if fragments > 1 {
 				b.WriteString(h.delimiter)
 			}
 		}

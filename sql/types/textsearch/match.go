@@ -67,7 +67,8 @@ func (v Vector) lookup(word *Node, wanted bool) (answer, []int) {
 		}
 		for _, p := range l.Positions {
 			if word.Weights == 0 || word.Weights>>p.Weight()&1 != 0 {
-				if found = yes; !wanted {
+				found = yes
+				if !wanted {
 					return yes, nil
 				}
 				at = append(at, p.At())
@@ -186,7 +187,8 @@ func combine(a, b positionSet, moveA, moveB int, either bool) positionSet {
 			return maxPosition * maxPosition
 		}
 		nextA, nextB := next(a, i, moveA), next(b, j, moveB)
-		if at = min(nextA, nextB); at == nextA {
+		at = min(nextA, nextB)
+		if at == nextA {
 			i, inA = i+1, !inA
 		}
 		if at == nextB {

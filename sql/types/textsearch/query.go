@@ -144,7 +144,7 @@ func (n *Node) write(b *strings.Builder, outer int, behindPhrase bool) {
 		return
 	}
 	own := precedence[n.Operator]
-	parentheses := own < outer || n.Operator == Phrase && behindPhrase
+	parentheses := own < outer || (n.Operator == Phrase && behindPhrase)
 	if parentheses {
 		b.WriteString("( ")
 	}
@@ -194,7 +194,8 @@ func (n *Node) encode(b []byte) []byte {
 		}
 		return append(append(append(b, wordWire, n.Weights, prefix), n.Word...), 0)
 	}
-	if b = append(b, operatorWire, byte(n.Operator)); n.Operator == Phrase {
+	b = append(b, operatorWire, byte(n.Operator))
+	if n.Operator == Phrase {
 		b = binary.BigEndian.AppendUint16(b, uint16(n.Distance))
 	}
 	return n.Left.encode(n.Right.encode(b))

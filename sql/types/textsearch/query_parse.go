@@ -61,7 +61,8 @@ func ParseQuery(limiter limit.Limiter, c *Configuration, syntax Syntax, text str
 	if !p.stopped {
 		return n, "", nil
 	}
-	if n, _, _ = n.simplify(); n == nil {
+	n, _, _ = n.simplify()
+	if n == nil {
 		return nil, onlyStopWords, nil
 	}
 	return n, "", nil
@@ -101,7 +102,8 @@ func reduce(stack []pending, right *Node, following int) ([]pending, *Node, erro
 
 // expression parses up to the end of the input or a closing parenthesis. It returns nil for empty input.
 func (p *queryParser) expression() (*Node, error) {
-	if p.depth++; p.depth > maxDepth {
+	p.depth++
+	if p.depth > maxDepth {
 		return nil, errTooDeep()
 	}
 	defer func() { p.depth-- }()
@@ -116,7 +118,8 @@ func (p *queryParser) expression() (*Node, error) {
 		case r.at == len(r.text):
 			return nil, pgerror.Newf(pgerror.Syntax, "no operand in tsquery: \"%s\"", r.text)
 		case r.text[r.at] == '!':
-			if r.at++; len(stack) >= maxDepth {
+			r.at++
+			if len(stack) >= maxDepth {
 				return nil, errTooDeep()
 			}
 			stack = append(stack, pending{operator: Not})
@@ -216,7 +219,8 @@ func (p *queryParser) operator() (Operator, int, error) {
 		if !strings.HasPrefix(r.text[at:], ">") {
 			return 0, 0, r.syntaxError()
 		}
-		if r.at = at + 1; r.at == len(r.text) {
+		r.at = at + 1
+		if r.at == len(r.text) {
 			return 0, 0, r.syntaxError()
 		}
 		return Phrase, distance, nil
@@ -279,7 +283,8 @@ func (p *queryParser) web() (*Node, error) {
 			p.stopped = true
 			n = &Node{Operator: stopWord}
 		case r.text[r.at] == '-':
-			if r.at++; len(stack) >= maxDepth {
+			r.at++
+			if len(stack) >= maxDepth {
 				return nil, errTooDeep()
 			}
 			stack = append(stack, pending{operator: Not})
@@ -325,7 +330,7 @@ func (p *queryParser) webOperator() Operator {
 		return And
 	}
 	z := Tokenizer{text: rest}
-	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || class != noWord && class != mark ||
+	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || (class != noWord && class != mark) ||
 		strings.TrimFunc(rest[3:], ctype.Libc.IsSpace) == "" {
 		return And
 	}

@@ -98,7 +98,8 @@ func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 			sum, best, at := float32(0), float32(-1), 0
 			for i, p := range positions {
 				w := weights[p.Weight()]
-				if sum += w / float32((i+1)*(i+1)); w > best {
+				sum += w / float32((i+1)*(i+1))
+				if w > best {
 					best, at = w, i
 				}
 			}
@@ -120,7 +121,8 @@ func (v Vector) rankByDistance(limiter limit.Limiter, weights Weights, words []*
 	places := make([][]Position, len(words))
 	for i, word := range words {
 		for _, l := range v.matching(word) {
-			if places[i] = l.Positions; len(l.Positions) == 0 {
+			places[i] = l.Positions
+			if len(l.Positions) == 0 {
 				places[i] = nowhere
 			}
 			for _, others := range places[:i] {
@@ -162,7 +164,10 @@ func (v Vector) occurrences(limiter limit.Limiter, q Query) ([]occurrence, error
 	const occurrenceBytes = 160
 	var all []occurrence
 	for _, word := range q.words(nil) {
-		if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(occurrenceBytes*int64(len(all)))); err != nil {
+		if err := limiter.Interrupted(); err != nil {
+			return nil, err
+		}
+		if err := limiter.Reserve(occurrenceBytes * int64(len(all))); err != nil {
 			return nil, err
 		}
 		lexemes := v.matching(word)

@@ -141,7 +141,8 @@ func (f *flat) query() (*Node, error) {
 		if right, err = newNode(f.node.Operator, left, right, f.node.Distance); err != nil {
 			return nil, err
 		}
-		if rest[0] = rest[len(rest)-1]; len(rest) == 1 {
+		rest[0] = rest[len(rest)-1]
+		if len(rest) == 1 {
 			return right, nil
 		}
 		rest = rest[:len(rest)-1]
@@ -180,7 +181,9 @@ func (w *rewriter) substitute() *flat {
 		w.bytes += 2 * (nodeBytes + int64(len(word.Word)))
 	}
 	w.bytes += nodeBytes * int64(w.by.Nodes())
-	w.err = cmp.Or(w.err, w.limiter.Reserve(w.bytes))
+	if w.err == nil {
+		w.err = w.limiter.Reserve(w.bytes)
+	}
 	return replacement(w.by)
 }
 
@@ -201,7 +204,8 @@ func replacement(n *Node) *flat {
 // replace rewrites a subtree. It returns nil if nothing remains.
 func (w *rewriter) replace(f *flat) *flat {
 	target := w.target
-	if w.err = cmp.Or(w.err, w.limiter.Interrupted()); f.replaced || w.err != nil {
+	w.err = cmp.Or(w.err, w.limiter.Interrupted())
+	if f.replaced || w.err != nil {
 		return f
 	}
 	if compareFlat(f, target) == 0 {
@@ -213,7 +217,8 @@ func (w *rewriter) replace(f *flat) *flat {
 	operands := f.operands
 	if f.node.Operator == target.node.Operator && len(operands) > len(target.operands) {
 		if rest, ok := without(operands, target.operands); ok {
-			if operands = rest; w.by != nil {
+			operands = rest
+			if w.by != nil {
 				whole := &flat{node: f.node, operands: append(operands, w.substitute())}
 				whole.sort()
 				operands = whole.operands
@@ -222,7 +227,8 @@ func (w *rewriter) replace(f *flat) *flat {
 	}
 	r := &flat{node: f.node}
 	for _, o := range operands {
-		if o = w.replace(o); o != nil {
+		o = w.replace(o)
+		if o != nil {
 			r.operands = append(r.operands, o)
 		}
 	}

@@ -194,7 +194,8 @@ func (z *Tokenizer) scan() (TokenType, int) {
 	case (c == '-' || c == '+') && isDigit(z.byteAt(p+1)):
 		return z.signed(p + 1)
 	case c == '&':
-		if end = z.entity(p + 1); end > 0 {
+		end = z.entity(p + 1)
+		if end > 0 {
 			return Entity, end
 		}
 	case c == '~':
@@ -220,7 +221,7 @@ func (z *Tokenizer) blank(p int) int {
 		case c == '<':
 			return p
 		case z.hidden:
-		case c == '-' || c == '+' || c == '&' || c == '/' || class != noWord && class != mark:
+		case c == '-' || c == '+' || c == '&' || c == '/' || (class != noWord && class != mark):
 			return p
 		}
 	}
@@ -301,7 +302,8 @@ func (z *Tokenizer) hyphenated(kind TokenType, p int) (TokenType, int) {
 		// is not.
 		if class == digit {
 			next = z.digits(next)
-			if class, _ = z.character(next); class == noWord {
+			class, _ = z.character(next)
+			if class == noWord {
 				break
 			}
 			kind = NumberWord
@@ -323,14 +325,16 @@ func (z *Tokenizer) part() (TokenType, int) {
 	class, _ := z.character(z.at)
 	switch {
 	case z.text[z.at] == '-':
-		if class, _ = z.character(z.at + 1); class != noWord {
+		class, _ = z.character(z.at + 1)
+		if class != noWord {
 			return Blank, z.at + 1
 		}
 		return 0, 0
 	case class == noWord || class == mark:
 		return 0, 0
 	case class == digit:
-		if class, _ = z.character(z.digits(z.at)); class == noWord {
+		class, _ = z.character(z.digits(z.at))
+		if class == noWord {
 			return 0, 0
 		}
 	}
@@ -345,7 +349,8 @@ func (z *Tokenizer) exponent(p int) int {
 	if z.byteAt(p)|0x20 != 'e' {
 		return 0
 	}
-	if p++; z.byteAt(p) == '-' || z.byteAt(p) == '+' {
+	p++
+	if z.byteAt(p) == '-' || z.byteAt(p) == '+' {
 		p++
 	}
 	return z.digits(p)

@@ -169,7 +169,7 @@ func (z *Tokenizer) file(p int, state fileState) int {
 		case state == inFile:
 			longest = p
 			switch {
-			case isFileCharacter(c) || c == '-' || c == '.' && isFileCharacter(z.byteAt(p+1)):
+			case isFileCharacter(c) || c == '-' || (c == '.' && isFileCharacter(z.byteAt(p+1))):
 			case c == '/':
 				state = directory
 			default:
@@ -209,7 +209,8 @@ func (z *Tokenizer) tag(p int) int {
 			return 0
 		}
 		end := strings.Index(rest[3:], "-->")
-		if z.openComment = end < 0; z.openComment {
+		z.openComment = end < 0
+		if z.openComment {
 			return 0
 		}
 		return p + 3 + end + 3
@@ -218,7 +219,7 @@ func (z *Tokenizer) tag(p int) int {
 	}
 	start := p
 	name := strings.TrimPrefix(rest, "/")
-	if name == "" || !isASCIILetter(name[0]) && (len(name) < len(rest) || name[0] != ':' && name[0] != '_') {
+	if name == "" || (!isASCIILetter(name[0]) && (len(name) < len(rest) || (name[0] != ':' && name[0] != '_'))) {
 		return 0
 	}
 	for p += len(rest) - len(name); ; {
@@ -250,7 +251,7 @@ func (z *Tokenizer) hide(name string) {
 	}
 }
 
-func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
+func isSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') }
 
 // attributes scans the rest of a tag after its name. It returns the tag's end, or 0 if it is malformed.
 func (z *Tokenizer) attributes(p int) int {
@@ -277,7 +278,7 @@ func (z *Tokenizer) entity(p int) int {
 		digits := z.digits(p + 1)
 		if z.byteAt(p+1)|0x20 == 'x' {
 			digits = p + 2
-			for c := z.byteAt(digits); isDigit(c) || c|0x20 >= 'a' && c|0x20 <= 'f'; c = z.byteAt(digits) {
+			for c := z.byteAt(digits); isDigit(c) || (c|0x20 >= 'a' && c|0x20 <= 'f'); c = z.byteAt(digits) {
 				digits++
 			}
 			if digits == p+2 {

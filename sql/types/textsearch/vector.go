@@ -70,7 +70,8 @@ func (v Vector) normalized() (Vector, error) {
 func (v Vector) textSize() int {
 	size := 0
 	for _, l := range v {
-		if size += len(l.Word); len(l.Positions) > 0 {
+		size += len(l.Word)
+		if len(l.Positions) > 0 {
 			size += size&1 + 2 + 2*len(l.Positions)
 		}
 	}
@@ -134,7 +135,8 @@ func decodeVector(s string) (Vector, bool) {
 		return nil, false
 	}
 	count := int(int32(s[0])<<24 | int32(s[1])<<16 | int32(s[2])<<8 | int32(s[3]))
-	if s = s[4:]; count < 0 || count > len(s)/3 {
+	s = s[4:]
+	if count < 0 || count > len(s)/3 {
 		return nil, false
 	}
 	v := make(Vector, count)

@@ -67,7 +67,8 @@ func (r *wordReader) quoted(b *strings.Builder) error {
 	for ; r.at < len(r.text); r.at++ {
 		switch c := r.text[r.at]; c {
 		case '\'':
-			if r.at++; r.at == len(r.text) || r.text[r.at] != '\'' {
+			r.at++
+			if r.at == len(r.text) || r.text[r.at] != '\'' {
 				return nil
 			}
 			b.WriteByte(c)
@@ -84,7 +85,8 @@ func (r *wordReader) quoted(b *strings.Builder) error {
 
 // escaped reads the character after a backslash.
 func (r *wordReader) escaped(b *strings.Builder) error {
-	if r.at++; r.at == len(r.text) {
+	r.at++
+	if r.at == len(r.text) {
 		return pgerror.Newf(pgerror.Syntax, "there is no escaped character: \"%s\"", r.text)
 	}
 	b.WriteByte(r.text[r.at])

@@ -204,7 +204,8 @@ func (v *Vector) Copy(to int, from *Vector, i int) {
 	case types.FloatFamily:
 		v.Floats[to] = from.Floats[i]
 	case types.DecimalFamily:
-		if v.Decimals[to] = from.Decimals[i]; v.Decimals[to].Scale == Large {
+		v.Decimals[to] = from.Decimals[i]
+		if v.Decimals[to].Scale == Large {
 			v.setLarge(to, from.Refs[i])
 		}
 	case types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:

@@ -1,7 +1,6 @@
 package xml
 
 import (
-	"cmp"
 	"encoding/xml"
 	"slices"
 	"strings"
@@ -34,7 +33,11 @@ func (q *query) stop(err error) {
 // step stops the query if the statement is canceled, or if it cannot reserve bytes in addition to the memory of the
 // results.
 func (q *query) step(bytes int64) {
-	if err := cmp.Or(q.limiter.Interrupted(), q.limiter.Reserve(q.results+bytes)); err != nil {
+	err := q.limiter.Interrupted()
+	if err == nil {
+		err = q.limiter.Reserve(q.results + bytes)
+	}
+	if err != nil {
 		q.stop(err)
 	}
 }

@@ -93,7 +93,8 @@ func parse(body string) (*Node, error) {
 		switch t := token.(type) {
 		case xml.StartElement:
 			at = at.add(&at.children, &Node{kind: elementNode, name: t.Name})
-			if depth++; depth > maxDepth {
+			depth++
+			if depth > maxDepth {
 				return nil, fmt.Errorf("elements are nested more than %d levels deep", maxDepth)
 			}
 			err = at.setAttributes(t.Attr)
@@ -170,7 +171,7 @@ func declaring(prefix string) xml.Name {
 func qualified(n xml.Name) string { return strings.TrimPrefix(n.Space+":"+n.Local, ":") }
 
 func (n *Node) isContent() bool {
-	return n.kind == elementNode || n.kind == textNode && strings.TrimSpace(n.text) != ""
+	return n.kind == elementNode || (n.kind == textNode && strings.TrimSpace(n.text) != "")
 }
 
 // IsDocument reports whether a value has exactly one root element and no text outside it.
@@ -269,9 +270,9 @@ func Name(identifier string, fully bool) string {
 	var b strings.Builder
 	for i, r := range identifier {
 		valid := unicode.IsLetter(r) || r == '_' ||
-			i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || r == ':' && !fully)
+			(i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || (r == ':' && !fully)))
 		if !valid || strings.HasPrefix(identifier[i:], "_x") ||
-			fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml") {
+			(fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml")) {
 			fmt.Fprintf(&b, "_x%04X_", r)
 		} else {
 			b.WriteRune(r)

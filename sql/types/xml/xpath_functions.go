@@ -103,7 +103,8 @@ func substring(f focus, a []any) any {
 	}
 	position := 0.0
 	return strings.Map(func(r rune) rune {
-		if position++; position >= first && position < end {
+		position++
+		if position >= first && position < end {
 			return r
 		}
 		return -1
@@ -113,7 +114,8 @@ func substring(f focus, a []any) any {
 func translate(s []string) any {
 	to, replacements := []rune(s[2]), map[rune]rune{}
 	for i, r := range slices.Backward([]rune(s[1])) {
-		if replacements[r] = -1; i < len(to) {
+		replacements[r] = -1
+		if i < len(to) {
 			replacements[r] = to[i]
 		}
 	}

@@ -83,7 +83,8 @@ func (p *xpathParser) expect(token string) {
 var precedence = [][]string{{"or"}, {"and"}, {"=", "!="}, {"<", "<=", ">", ">="}, {"+", "-"}, {"*", "div", "mod"}}
 
 func (p *xpathParser) expression() expression {
-	if p.depth++; p.depth > maxNesting {
+	p.depth++
+	if p.depth > maxNesting {
 		p.fail("The expression is nested too deeply.")
 	}
 	defer func() { p.depth-- }()
@@ -199,7 +200,7 @@ func (p *xpathParser) nodeTest(principal nodeKind) func(*Node) bool {
 			target = strings.Trim(p.take(), `"'`)
 		}
 		p.expect(")")
-		return func(n *Node) bool { return !isType || n.kind == kind && (target == "" || n.name.Local == target) }
+		return func(n *Node) bool { return !isType || (n.kind == kind && (target == "" || n.name.Local == target)) }
 	}
 	if token == "*" {
 		return func(n *Node) bool { return n.kind == principal }
@@ -211,7 +212,8 @@ func (p *xpathParser) nodeTest(principal nodeKind) func(*Node) bool {
 	if prefix, name, ok := strings.Cut(token, ":"); prefix == "xml" && ok {
 		local, uri = name, xmlNamespace
 	} else if ok {
-		if local, uri = name, p.namespaces[prefix]; uri == "" {
+		local, uri = name, p.namespaces[prefix]
+		if uri == "" {
 			p.fail("Undefined namespace prefix")
 		}
 	}

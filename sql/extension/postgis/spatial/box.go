@@ -168,7 +168,7 @@ func ParseSpheroid(text string) (Spheroid, error) {
 			s.syntaxError()
 		}
 	}
-	if s.err != nil || !(numbers[0] > 0) || numbers[1] != 0 && !(numbers[1] > 1) {
+	if s.err != nil || !(numbers[0] > 0) || (numbers[1] != 0 && !(numbers[1] > 1)) {
 		return Spheroid{}, Invalid("SPHEROID parser - couldn't parse the spheroid")
 	}
 	return Spheroid{name, numbers[0], numbers[1]}, nil

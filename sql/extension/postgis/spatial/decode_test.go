@@ -24,7 +24,7 @@ func checkForms(t *testing.T, g spatial.Geometry) {
 	}
 	w := spatial.WKT{Digits: 30}
 	again, err = spatial.ParseWKT(w.Format(g))
-	if (err == nil) != (g.CheckPaths() == nil) || err == nil && w.Format(again) != w.Format(g) {
+	if (err == nil) != (g.CheckPaths() == nil) || (err == nil && w.Format(again) != w.Format(g)) {
 		t.Fatalf("%s is read back as %s, %v", w.Format(g), w.Format(again), err)
 	}
 }

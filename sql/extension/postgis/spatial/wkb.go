@@ -39,7 +39,7 @@ func (w WKB) Append(b []byte, g Geometry) []byte {
 		b = w.word(b, uint32(g.SRID))
 	}
 	switch {
-	case g.Kind == Point && (len(g.Vertices) == 0 || math.IsNaN(g.Vertices[0].X) && math.IsNaN(g.Vertices[0].Y)):
+	case g.Kind == Point && (len(g.Vertices) == 0 || (math.IsNaN(g.Vertices[0].X) && math.IsNaN(g.Vertices[0].Y))):
 		nan := math.NaN()
 		return w.vertices(b, g.Layout, Vertex{nan, nan, nan, nan})
 	case g.Kind == Point:

@@ -46,7 +46,7 @@ func appendRounded(b, number []byte, digits int) []byte {
 		return append(b, number...)
 	}
 	kept, dropped := bytes.TrimSuffix(number[:end], []byte(".")), string(number[end:])
-	carry := dropped > "5" || dropped == "5" && kept[len(kept)-1]&1 == 1
+	carry := dropped > "5" || (dropped == "5" && kept[len(kept)-1]&1 == 1)
 	for i := len(kept) - 1; carry && i >= 0; i-- {
 		if kept[i] == '9' {
 			kept[i] = '0'

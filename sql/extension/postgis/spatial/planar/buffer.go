@@ -1,7 +1,6 @@
 package planar
 
 import (
-	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -18,12 +17,15 @@ import (
 func Buffer(l limit.Limiter, g Geometry, distance float64, style string) (Geometry, error) {
 	s, err := parseBufferStyle(style)
 	switch {
-	case err != nil || g.IsEmpty() || distance < 0 && g.Dimension() < 2 && !strings.Contains(style, "side="):
+	case err != nil || g.IsEmpty() || (distance < 0 && g.Dimension() < 2 && !strings.Contains(style, "side=")):
 		return g.Flat().New(spatial.Polygon), err
 	case !(math.Abs(distance) < largestCoordinate):
 		return g, spatial.Invalid("distance must be a finite value")
 	}
-	if err := cmp.Or(CheckCoordinates(g), g.CheckPaths()); err != nil {
+	if err := CheckCoordinates(g); err != nil {
+		return g, err
+	}
+	if err := g.CheckPaths(); err != nil {
 		return g, err
 	}
 	if errors.Is(s.reserve(shortCall{l}, g, distance), errFound) {
@@ -72,7 +74,7 @@ func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geom
 	if errors.Is(err, errFound) {
 		g = g.NewSimplest(g.Elements(spatial.AnyKind)...)
 		switch isRound := len(s.options) == 1; {
-		case distance > 0 && (g.Kind.IsCollection() || isRound && len(g.Vertices) > 2):
+		case distance > 0 && (g.Kind.IsCollection() || (isRound && len(g.Vertices) > 2)):
 			return uniteHalves(l, g, func(half Geometry) (Geometry, error) { return s.buffer(l, half, distance) })
 		case distance != 0 && isRound && g.Kind.Single() == spatial.Polygon:
 			return s.bufferRings(l, g, distance)

@@ -83,7 +83,10 @@ func Subdivide(l limit.Limiter, g Geometry, most int) (pieces []Geometry, _ erro
 	for pending := []Geometry{g}; len(pending) > 0; {
 		piece := pending[len(pending)-1]
 		pending, size = pending[:len(pending)-1], size+4*spatial.VertexBytes
-		if err := cmp.Or(l.Interrupted(), l.Reserve(size)); err != nil {
+		if err := l.Interrupted(); err != nil {
+			return nil, err
+		}
+		if err := l.Reserve(size); err != nil {
 			return nil, err
 		}
 		parts := slices.Clone(piece.Parts)

@@ -256,7 +256,10 @@ func BuildArea(l limit.Limiter, g Geometry) (Geometry, error) { return alternate
 
 // Split returns a collection of the pieces into which a blade cuts the lines and polygons of g.
 func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
-	if err := cmp.Or(CheckCoordinates(g), CheckCoordinates(blade)); err != nil {
+	if err := CheckCoordinates(g); err != nil {
+		return g, err
+	}
+	if err := CheckCoordinates(blade); err != nil {
 		return g, err
 	}
 	result, bytes := g.New(spatial.Collection), int64(0)
@@ -276,7 +279,13 @@ func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
 			err = spatial.Invalid("Splitting a %s by a %s is unsupported", element.Kind, blade.Kind)
 		}
 		bytes += int64(pieces.NumVertices()) * spatial.VertexBytes
-		if err := cmp.Or(err, l.Interrupted(), l.Reserve(bytes)); err != nil {
+		if err != nil {
+			return g, err
+		}
+		if err := l.Interrupted(); err != nil {
+			return g, err
+		}
+		if err := l.Reserve(bytes); err != nil {
 			return g, err
 		}
 		result.Parts = append(result.Parts, pieces.Elements(element.Kind)...)
@@ -299,7 +308,10 @@ func splitAtPoints(l limit.Limiter, line Geometry, points *edgeIndex) (Geometry,
 			return true
 		})
 		bytes := int64(len(pieces.Parts)+len(cuts)) * 2 * spatial.VertexBytes
-		if err := cmp.Or(l.Interrupted(), l.Reserve(bytes)); err != nil {
+		if err := l.Interrupted(); err != nil {
+			return line, err
+		}
+		if err := l.Reserve(bytes); err != nil {
 			return line, err
 		}
 		slices.SortFunc(cuts, func(a, b Vertex) int { return cmp.Compare(Between(e.a, a), Between(e.a, b)) })

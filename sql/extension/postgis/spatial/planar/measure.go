@@ -174,7 +174,10 @@ func Clusters(l limit.Limiter, all []Geometry, distance float64, least int) (num
 	var operands []*Operand
 	var positions []int
 	for i, g := range all {
-		numbers, err = append(numbers, -1), cmp.Or(err, CheckCoordinates(g))
+		numbers = append(numbers, -1)
+		if err == nil {
+			err = CheckCoordinates(g)
+		}
 		if !g.IsEmpty() && err == nil {
 			operands, positions = append(operands, NewOperand(g)), append(positions, i)
 		}

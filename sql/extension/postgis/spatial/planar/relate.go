@@ -237,7 +237,7 @@ const (
 // asks it only if the edges meet, and TestRelationsAgreeWithLibrary compares the other cases with it.
 func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 	switch {
-	case !a.bounds.Overlaps(b.bounds) || r <= Covers && !a.bounds.Contains(b.bounds):
+	case !a.bounds.Overlaps(b.bounds) || (r <= Covers && !a.bounds.Contains(b.bounds)):
 		return r == Equals && a.size+b.size == 0, nil
 	case r == Intersects && a.Kind == spatial.Point:
 		a, b = b, a
@@ -245,7 +245,7 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 	isArea := a.Kind.Single() == spatial.Polygon
 	if isArea && b.Kind == spatial.Point && r <= Intersects {
 		where := a.locate(b.Vertices[0])
-		return where == interior || where == boundary && r >= Covers, nil
+		return where == interior || (where == boundary && r >= Covers), nil
 	}
 	if r == Intersects {
 		if _, inside := enclosed(l, a, b); inside {
@@ -256,7 +256,7 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 		}
 		return anyEdges(l, a, b, edge.meets)
 	}
-	if isArea && r <= Covers || r == Touches {
+	if (isArea && r <= Covers) || r == Touches {
 		met, err := anyEdges(l, a, b, edge.meets)
 		if !met {
 			return r != Touches && surrounds(l, a, b), cmp.Or(err, l.Interrupted())
@@ -303,7 +303,7 @@ func (r Relation) byLibrary(l limit.Limiter, a, b Geometry) (bool, error) {
 	case Touches:
 		return intersects && is("F********"), nil
 	case Crosses:
-		return da < db && is("T*T******") || da > db && is("T*****T**") || da*db == 1 && is("0********"), nil
+		return (da < db && is("T*T******")) || (da > db && is("T*****T**")) || (da*db == 1 && is("0********")), nil
 	case Overlaps:
 		return da == db && is("T*T***T**") && (da != 1 || is("1********")), nil
 	case Equals:

@@ -72,7 +72,7 @@ func thin(g Geometry, f func(path []Vertex, needed int, hole bool) []Vertex) Geo
 		} else if !p.IsEmpty() {
 			p.Vertices = f(p.Vertices, 4, i > 0)
 		}
-		if !p.IsEmpty() && (g.Kind != spatial.Polygon || len(p.Vertices) >= 4 && (i == 0 || len(kept) > 0)) {
+		if !p.IsEmpty() && (g.Kind != spatial.Polygon || (len(p.Vertices) >= 4 && (i == 0 || len(kept) > 0))) {
 			kept = append(kept, p)
 		}
 	}
@@ -101,7 +101,7 @@ func SnapToGrid(g Geometry, origin, size Vertex) Geometry {
 // RemoveRepeated drops the vertices that are within a distance of the one before, as far as their paths can spare them,
 // and the points of a MultiPoint that are that near to an earlier one.
 func RemoveRepeated(g Geometry, distance float64) Geometry {
-	repeats := func(a, b Vertex) bool { return a == b || distance > 0 && Between(a, b) <= distance }
+	repeats := func(a, b Vertex) bool { return a == b || (distance > 0 && Between(a, b) <= distance) }
 	switch g.Kind {
 	case spatial.Collection:
 		return g.MapParts(func(p Geometry) Geometry { return RemoveRepeated(p, distance) })
@@ -153,7 +153,7 @@ func douglasPeucker(
 			}
 		}
 		if farthest > first &&
-			(distance > tolerance || len(kept)+len(ends) < needed || mayJoin != nil && !mayJoin(first, last)) {
+			(distance > tolerance || len(kept)+len(ends) < needed || (mayJoin != nil && !mayJoin(first, last))) {
 			ends = append(ends, farthest)
 		} else {
 			kept, first, ends = append(kept, path[last]), last, ends[:len(ends)-1]
@@ -181,7 +181,10 @@ func Simplify(l limit.Limiter, g Geometry, tolerance float64, preserve bool) (Ge
 // vertices only if no other edge of the input reaches into the convex hull of those in between, within which both the
 // old and the new edges lie (Saalfeld, 1999).
 func SimplifyPreservingTopology(l limit.Limiter, g Geometry, tolerance float64) (Geometry, error) {
-	if err := cmp.Or(CheckCoordinates(g), g.CheckPaths()); err != nil {
+	if err := CheckCoordinates(g); err != nil {
+		return g, err
+	}
+	if err := g.CheckPaths(); err != nil {
 		return g, err
 	}
 	g = RemoveRepeated(g, 0)

@@ -145,7 +145,7 @@ func areSimple(l limit.Limiter, lines Geometry) (bool, error) {
 	err := x.eachPair(l, func(i, j int) error {
 		switch a, b, common := owners[i], owners[j], x.edges[i].common(x.edges[j]); {
 		case len(common) > 1 || x.edges[i].crosses(x.edges[j]):
-		case len(common) == 0, a == b && (j == i+1 || a.IsClosed() && j == i+len(a.Vertices)-2),
+		case len(common) == 0, a == b && (j == i+1 || (a.IsClosed() && j == i+len(a.Vertices)-2)),
 			a != b && endsAt(a, common[0]) && endsAt(b, common[0]):
 			return nil
 		}

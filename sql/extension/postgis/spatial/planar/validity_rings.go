@@ -66,7 +66,10 @@ func checkRings(l limit.Limiter, g Geometry) error {
 			return err
 		}
 	}
-	return cmp.Or(c.checkNesting(), c.checkConnected())
+	if err := c.checkNesting(); err != nil {
+		return err
+	}
+	return c.checkConnected()
 }
 
 // isCounterclockwise is exact for a simple ring without repeated vertices.
@@ -139,7 +142,7 @@ func (c *ringCheck) checkNesting() error {
 		tree.search(edge{start, start}.box(), func(j int) bool {
 			within, touches := c.within[[2]int{i, j}]
 			switch {
-			case i == j || !within && (touches || c.rings[j].area.locate(start) != interior):
+			case i == j || (!within && (touches || c.rings[j].area.locate(start) != interior)):
 			case j == r.shell:
 				inShell = true
 			case c.rings[j].shell == r.shell:

@@ -99,7 +99,9 @@ func (f *forecast) addNoding(edges []edge) (heights []float64) {
 		return nil
 	}
 	bytes := int64(len(edges)) * nodeBytes / 8
-	f.err = cmp.Or(f.err, f.Reserve(bytes))
+	if f.err == nil {
+		f.err = f.Reserve(bytes)
+	}
 	f.eachPair(edges, func(i, j int) error {
 		switch d, e := edges[i], edges[j]; {
 		case (d.a.At(e.a) && d.b.At(e.b)) || (d.a.At(e.b) && d.b.At(e.a)):
@@ -113,7 +115,10 @@ func (f *forecast) addNoding(edges []edge) (heights []float64) {
 		default:
 			return nil
 		}
-		return cmp.Or(f.err, f.Reserve(bytes))
+		if f.err != nil {
+			return f.err
+		}
+		return f.Reserve(bytes)
 	})
 	f.addChains(edges)
 	return heights
@@ -146,7 +151,10 @@ func (f *forecast) addGraph(edges []edge, free int) {
 		}
 		cutAtEnds(i, edges[j])
 		cutAtEnds(j, edges[i])
-		return cmp.Or(f.err, f.Reserve(int64(count)*cutBytes))
+		if f.err != nil {
+			return f.err
+		}
+		return f.Reserve(int64(count) * cutBytes)
 	})
 	var pieces []edge
 	for i, path := range cuts {
@@ -230,7 +238,10 @@ func meetingEdges(a, b Geometry, local bool) (ofA, ofB []edge) {
 
 // newForecast also reports whether the geometries need one.
 func newForecast(l limit.Limiter, a, b Geometry) (*forecast, bool) {
-	f := &forecast{Limiter: l, err: cmp.Or(CheckCoordinates(a), CheckCoordinates(b))}
+	f := &forecast{Limiter: l, err: CheckCoordinates(a)}
+	if f.err == nil {
+		f.err = CheckCoordinates(b)
+	}
 	return f, f.proceeds() && a.NumVertices()+b.NumVertices() > fewVertices
 }
 

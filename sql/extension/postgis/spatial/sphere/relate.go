@@ -66,7 +66,7 @@ func (s *pairSearch) run(t, u *capTree) {
 		return
 	}
 	pairs := [2][2]*capTree{{t, u}, {t, u}}
-	if u.halves == nil || t.halves != nil && t.radius > u.radius {
+	if u.halves == nil || (t.halves != nil && t.radius > u.radius) {
 		pairs[0][0], pairs[1][0] = t.halves[0], t.halves[1]
 	} else {
 		pairs[0][1], pairs[1][1] = u.halves[0], u.halves[1]
@@ -175,7 +175,7 @@ func Covers(l limit.Limiter, a, b *Shape) (bool, error) {
 	}
 	// An area of b that is still not covered, such as a hole of a, borders on an arc of a.
 	inner := slices.DeleteFunc(slices.Clone(a.arcs), func(e arc) bool {
-		return l.Interrupted() != nil || e.a == e.b || !b.encloses(e.a) && len(b.contacts(l, e)) == 0
+		return l.Interrupted() != nil || e.a == e.b || (!b.encloses(e.a) && len(b.contacts(l, e)) == 0)
 	})
 	bordersGap := func(e arc, p s2.Point) bool {
 		step := e.a.PointCross(e.b).Normalize().Mul(10 * touching.Radians())

@@ -94,7 +94,7 @@ func ShapeOf(g spatial.Geometry) *Shape {
 			for i, v := range path {
 				points[i] = pointOf(v)
 			}
-			if len(points) == 1 || element.Kind == spatial.Polygon && points[0] != points[len(points)-1] {
+			if len(points) == 1 || (element.Kind == spatial.Polygon && points[0] != points[len(points)-1]) {
 				points = append(points, points[0])
 			}
 			for i, next := range points[1:] {
@@ -168,7 +168,7 @@ func Windows(b spatial.Box, distance float64) []spatial.Box {
 			Max: spatial.Vertex{X: east / radiansPerDegree, Y: min((north+margin)/radiansPerDegree, 90)},
 		}
 	}
-	if margin > 0 && polar+margin >= math.Pi/2 || b.Min != b.Max && b.Contains(spatial.Box{}) {
+	if (margin > 0 && polar+margin >= math.Pi/2) || (b.Min != b.Max && b.Contains(spatial.Box{})) {
 		return []spatial.Box{window(-math.Pi, math.Pi)}
 	}
 	span := s1.EmptyInterval()
