@@ -150,7 +150,8 @@ func (b *builder) aggregateItem(
 ) (*aggregateItem, error) {
 	item := &aggregateItem{filter: -1}
 	if n.Filter != 0 {
-		if item.filter = s.find(n.Filter); item.filter < 0 {
+		item.filter = s.find(n.Filter)
+		if item.filter < 0 {
 			return nil, internalf("filter column %d is not in the input", n.Filter)
 		}
 	}
@@ -263,7 +264,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			allFit = allFit && fits
 		}
 		if g := a.sets[0]; a.ordered &&
-			(g.store.length > min(a.demand.rows(), vector.Size) || !allFit && g.store.length > 1) {
+			(g.store.length > min(a.demand.rows(), vector.Size) || (!allFit && g.store.length > 1)) {
 			// All groups but the last are complete.
 			a.complete = g.store.length - 1
 			return a.emitComplete(g)
@@ -369,7 +370,7 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 	if a.rest != nil {
 		return true, g.finish()
 	}
-	if len(g.columns) == 0 || g.spill.active || a.ordered && g.store.length == 1 {
+	if len(g.columns) == 0 || g.spill.active || (a.ordered && g.store.length == 1) {
 		// There is a single group, or new groups are already being spilled. The memory of the existing aggregate states
 		// cannot be freed in either case, so the query fails if they exceed the budget.
 		return true, g.store.charge()

@@ -94,7 +94,8 @@ func (t *numericTotal) value() *apd.Decimal {
 	high, low, negative := uint64(t.high), t.low, t.high < 0
 	if negative {
 		low = -low
-		if high = ^high; low == 0 {
+		high = ^high
+		if low == 0 {
 			high++
 		}
 	}

@@ -147,7 +147,8 @@ func (a *sortedAggregator) result(g int, v *vector.Vector, to int) error {
 			if a.batch, err = a.sorter.next(a.general.rt.ctx); err != nil {
 				return err
 			}
-			if a.at = 0; a.batch == nil {
+			a.at = 0
+			if a.batch == nil {
 				break
 			}
 		}

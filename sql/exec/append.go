@@ -178,7 +178,8 @@ func RemainingPartitions(ctx context.Context, env *Env, n *plan.Append) ([]catal
 func (a *appendScan) openNext(ctx context.Context) (m *scanMember, err error) {
 	t := a.waiting[0]
 	a.waiting = a.waiting[1:]
-	if m = a.members[t.ID]; m == nil || m.table != t {
+	m = a.members[t.ID]
+	if m == nil || m.table != t {
 		if m, err = a.compile(ctx, t); err != nil {
 			return nil, err
 		}
@@ -266,7 +267,8 @@ func (a *appendScan) refill(ctx context.Context) (err error) {
 	if m.batch, err = m.Next(ctx); err != nil {
 		return err
 	}
-	if m.next = 0; m.batch == nil {
+	m.next = 0
+	if m.batch == nil {
 		return a.closeLast()
 	}
 	m.rows += m.batch.End()
@@ -306,7 +308,9 @@ func (a *appendScan) merge(ctx context.Context) (*vector.Batch, error) {
 
 func (a *appendScan) Close() (err error) {
 	for a.waiting = nil; a.open.Len() > 0; {
-		err = cmp.Or(err, a.closeLast())
+		if closeErr := a.closeLast(); err == nil {
+			err = closeErr
+		}
 	}
 	return err
 }

@@ -244,7 +244,8 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if m.split != nil && m.split.whole != nil {
 		return m.nextPart(ctx)
 	}
-	if m.split = nil; m.failure != nil {
+	m.split = nil
+	if m.failure != nil {
 		return nil, m.failure
 	}
 	if err := budget.Check(ctx); err != nil {
@@ -261,7 +262,7 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 		err = m.chargeBatch(b)
 	}
 	most := cmp.Or(m.rt.env.BatchRows, vector.Size)
-	if err == nil && b != nil && (m.repeats && isOversized(b) || b.Length > most) {
+	if err == nil && b != nil && ((m.repeats && isOversized(b)) || b.Length > most) {
 		m.split = &splitter{whole: b, most: most}
 		return m.nextPart(ctx)
 	}

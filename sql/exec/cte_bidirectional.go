@@ -115,7 +115,8 @@ func (s *bidirectionalSearch) nextSide() (side, other *searchSide) {
 // advance reads a batch of vertices from one side, and looks them up on the other.
 func (s *bidirectionalSearch) advance(ctx context.Context, side, other *searchSide) error {
 	b, err := side.input.Next(ctx)
-	if side.exhausted = b == nil; err != nil || b == nil {
+	side.exhausted = b == nil
+	if err != nil || b == nil {
 		return err
 	}
 	side.columns = pick(side.columns, b, side.positions)

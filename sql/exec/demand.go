@@ -166,11 +166,11 @@ func (b *builder) pacedWrite(input Operator, singly bool) Operator {
 // rows returns the largest number of rows that the next step may process. It can exceed vector.Size.
 func (p *pace) rows() int {
 	switch {
-	case p.volatile && (p.rt.rowByRow || p.lasting && p.rt.interleavesWithTriggers()):
+	case p.volatile && (p.rt.rowByRow || (p.lasting && p.rt.interleavesWithTriggers())):
 		return 1
 	case p.stable && (p.rt.rowByRow || p.rt.interleaving.applies):
 		return 1
-	case p.lasting || p.stable && p.rt.expected != allRows:
+	case p.lasting || (p.stable && p.rt.expected != allRows):
 		return p.demand.rows()
 	}
 	return allRows

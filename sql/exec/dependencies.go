@@ -40,7 +40,7 @@ type dependencies struct {
 func (d *dependencies) changed(rt *runtime) bool {
 	changed := d.execution != rt.execution
 	for _, id := range d.columns {
-		changed = changed || int(id) < len(rt.outer) && rt.outer[id].changedAt > d.checkedAt
+		changed = changed || (int(id) < len(rt.outer) && rt.outer[id].changedAt > d.checkedAt)
 	}
 	for _, s := range d.sources {
 		changed = changed || s.changedAt > d.checkedAt

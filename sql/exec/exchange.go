@@ -169,7 +169,8 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 	id := m.Flow
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if f = x.flows[id]; f == nil {
+	f = x.flows[id]
+	if f == nil {
 		memory, disk := x.config.Memory, x.config.Disk
 		if m.Role != 0 {
 			memory, disk = x.config.Budgets.Resources(m.Role)
@@ -185,7 +186,8 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 	return f, func() {
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		if f.users--; f.users == 0 && len(f.inboxes) == 0 && x.flows[id] == f {
+		f.users--
+		if f.users == 0 && len(f.inboxes) == 0 && x.flows[id] == f {
 			delete(x.flows, id)
 			f.end()
 		}

@@ -113,7 +113,7 @@ func (g *gather) next(ctx context.Context, local Operator) (*vector.Batch, error
 // decide sets g.result unless the gateway must do the work alone.
 func (g *gather) decide(ctx context.Context, local Operator) error {
 	if !g.hasPeers() || g.rt.distributionFailed || g.demand.rows() != allRows ||
-		!g.rt.env.ForceParallel && !mayReadRemotely(g.owner) {
+		(!g.rt.env.ForceParallel && !mayReadRemotely(g.owner)) {
 		return nil
 	}
 	root, b := g.steps(ctx)
@@ -182,7 +182,7 @@ func (g *gather) steps(ctx context.Context) (*step, *stepBuilder) {
 	config := &env.Exchange.config
 	b := &stepBuilder{ctx: ctx, gather: g, txn: t, live: append([]kvpb.NodeID{config.Node}, config.Peers.Nodes()...)}
 	root := b.build(g.owner, plan.ColumnSetOf(g.owner.schema.ids()...))
-	if root == nil || root.atGateway || !env.ForceParallel && !isWorthDistributing(root, config.Node) {
+	if root == nil || root.atGateway || (!env.ForceParallel && !isWorthDistributing(root, config.Node)) {
 		return nil, nil
 	}
 	return root, b
@@ -335,7 +335,8 @@ func (g *gather) collect(s *scheduler, root *step, p *pipeline) error {
 	} else {
 		g.result = newInboxReader(g.rt, g.inbox, senders, root.out.types())
 	}
-	if g.left = -1; root.operator.Limit > 0 {
+	g.left = -1
+	if root.operator.Limit > 0 {
 		g.left = root.operator.Limit
 	}
 	return nil

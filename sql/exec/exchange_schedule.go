@@ -92,7 +92,8 @@ func (p *pipeline) add(operators ...stageOperator) *pipeline {
 
 func (s *scheduler) scan(st *step) *pipeline {
 	p := &pipeline{spans: spansByNode(st.parts), received: map[int]map[kvpb.NodeID]traffic{}}
-	if p.nodes = slices.Sorted(maps.Keys(p.spans)); len(p.nodes) == 0 {
+	p.nodes = slices.Sorted(maps.Keys(p.spans))
+	if len(p.nodes) == 0 {
 		p.nodes = s.nodes[:1]
 	}
 	return p.add(st.operator)
@@ -196,11 +197,12 @@ func (s *scheduler) join(ctx context.Context, st *step) (*pipeline, error) {
 	if exact, known := left.stored(); known {
 		leftRows = float64(exact.Rows)
 	}
-	if canBroadcast(&o) && (!canPartition(&o) || copies <= leftRows && size.Bytes <= maxBroadcastBytes) {
+	if canBroadcast(&o) && (!canPartition(&o) || (copies <= leftRows && size.Bytes <= maxBroadcastBytes)) {
 		right, err = s.run(ctx, right, rightStep.out, routing{Nodes: left.nodes})
 	} else if left, err = s.partition(ctx, left, leftStep.out, o.EqualLeft); err == nil {
 		right, err = s.run(ctx, right, rightStep.out, routing{Nodes: s.nodes, Hash: o.EqualRight})
-		if left.nodes = s.nodes; !canBroadcast(&o) {
+		left.nodes = s.nodes
+		if !canBroadcast(&o) {
 			left.hashedBy = nil // An unmatched right row has NULL in those columns, on any node.
 		}
 	}
@@ -230,7 +232,7 @@ func (s *scheduler) toLeaseholders(ctx context.Context, p *pipeline, st *step) (
 		inPlace = inPlace && part.Node == p.nodes[0]
 	}
 	input := st.inputs[0]
-	if inPlace || input.local.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceParallel {
+	if inPlace || (input.local.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceParallel) {
 		return p, nil
 	}
 	p, err := s.run(ctx, p, input.out, routing{Nodes: s.nodes, Lookup: lookup})
@@ -250,7 +252,7 @@ func (s *scheduler) group(ctx context.Context, p *pipeline, st *step) (_ *pipeli
 	rest[0].Ordered = false
 	isKey := func(id plan.ColumnID) bool { return slices.Contains(keys, id) }
 	together := len(p.nodes) == 1 ||
-		len(p.hashedBy) > 0 && !slices.ContainsFunc(p.hashedBy, func(id plan.ColumnID) bool { return !isKey(id) })
+		(len(p.hashedBy) > 0 && !slices.ContainsFunc(p.hashedBy, func(id plan.ColumnID) bool { return !isKey(id) }))
 	if together && !(isStreaming(st.local.node) && st.split != nil) {
 		return p.add(rest...), nil
 	}

@@ -109,7 +109,7 @@ func (b *stepBuilder) encode(s *step, p *fragmentBuilder, needed plan.ColumnSet)
 	}
 	for _, m := range inputs {
 		input := b.build(m, used)
-		if input == nil || expands && input.atGateway {
+		if input == nil || (expands && input.atGateway) {
 			return false
 		}
 		s.inputs = append(s.inputs, input)
@@ -348,7 +348,7 @@ func (b *stepBuilder) encodeAggregate(s *step, n *plan.Aggregate, p *fragmentBui
 	hasPartials, allDistinct := true, true
 	for i := range n.Aggregates {
 		item := &n.Aggregates[i]
-		if len(item.Direct) > 0 || isOrderSensitive(*item) && !sortsRows(item) {
+		if len(item.Direct) > 0 || (isOrderSensitive(*item) && !sortsRows(item)) {
 			return false
 		}
 		o.Aggregates = append(o.Aggregates, aggregateCall{
@@ -416,7 +416,8 @@ func (b *stepBuilder) withPartials(n *plan.Aggregate, input schema) *splitAggreg
 		}
 		finish.Computed = append(finish.Computed, computedColumn{item.ID, p.expression(value)})
 	}
-	if split.second = []stageOperator{combine, finish}; p.unsupported {
+	split.second = []stageOperator{combine, finish}
+	if p.unsupported {
 		return nil
 	}
 	return split

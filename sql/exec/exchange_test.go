@@ -63,7 +63,8 @@ func inThirds(self kvpb.NodeID) func(context.Context, kvpb.Span) []RangeSpan {
 			span.EndKey,
 		}
 		for i, at := range bounds {
-			if at = keys.Earlier(at, span.EndKey); bytes.Compare(span.Key, at) < 0 {
+			at = keys.Earlier(at, span.EndKey)
+			if bytes.Compare(span.Key, at) < 0 {
 				node := kvpb.NodeID(i + 1)
 				parts = append(parts, RangeSpan{kvpb.Span{Key: span.Key, EndKey: at}, node, node == self})
 				span.Key = at
@@ -211,7 +212,7 @@ func TestExchange(t *testing.T) {
 				t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
 			}
 			after := c.nodes[1].Statistics()
-			if after.Failed > before.Failed || i < len(distributedQueries) && after.Completed == before.Completed {
+			if after.Failed > before.Failed || (i < len(distributedQueries) && after.Completed == before.Completed) {
 				t.Errorf("with %d bytes, %s was not distributed: %+v", memory, query, after)
 			}
 			c.checkReleased(query)

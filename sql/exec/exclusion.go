@@ -66,7 +66,7 @@ func newExclusionChecker(
 	}
 	for _, column := range t.StoredColumns() {
 		if t.Primary.IsKeyColumn(column.ID) || t.UsesColumn(ix, column.ID) ||
-			c.expired != nil && c.expired.expiry.Column == column.ID {
+			(c.expired != nil && c.expired.expiry.Column == column.ID) {
 			c.stored = append(c.stored, column.ID)
 		}
 	}
@@ -108,7 +108,7 @@ func (c *ExclusionChecker) decode(ctx context.Context, key, value []byte, latest
 			return storedRow{}, lockError(err, c.table)
 		}
 		// A record is missing if the row is outside a partial index, or if the index is newer than what was read.
-		if ix := c.index.Index; found[0].Value != nil || ix.Predicate != 0 && ix.State == catalog.Public {
+		if ix := c.index.Index; found[0].Value != nil || (ix.Predicate != 0 && ix.State == catalog.Public) {
 			return storedRow{key, row}, records.Decode(recordKey, found[0].Value, row)
 		}
 	}

@@ -176,7 +176,7 @@ func (c *ExclusionChecker) findLiveConflict(
 // key neither fails nor runs its action because of them.
 func (k *keyChecks) deleteExpiredReferences(ctx context.Context, l *keyList) error {
 	t, err := k.rt.env.Resolver.TableByID(ctx, l.fk.Table)
-	if err != nil || !t.IsPartitioned() && t.Expiry() == nil {
+	if err != nil || (!t.IsPartitioned() && t.Expiry() == nil) {
 		return err
 	}
 	m, err := k.mapper(ctx, l.fk)
@@ -201,7 +201,8 @@ func (k *keyChecks) deleteExpiredReferences(ctx context.Context, l *keyList) err
 				return errUnsettledReference(x.table)
 			}
 			key, err := x.locker.primary.AppendKey(nil, row)
-			if expired = append(expired, key); err != nil || len(expired) < expiredPageRows {
+			expired = append(expired, key)
+			if err != nil || len(expired) < expiredPageRows {
 				return err
 			}
 			page := expired

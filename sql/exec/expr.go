@@ -192,7 +192,7 @@ func (o *once) isSingle() bool { return true }
 
 func (o *once) value() (types.Datum, error) {
 	// Besides the settings, a volatile call can change the catalog, which functions such as to_regclass read.
-	if !o.valid.holds(o.rt) || o.rt.rowByRow && !o.valid.fixed {
+	if !o.valid.holds(o.rt) || (o.rt.rowByRow && !o.valid.fixed) {
 		d, err := evalOne(o.s)
 		if err != nil {
 			return types.Datum{}, err

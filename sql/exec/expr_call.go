@@ -150,7 +150,8 @@ next:
 		if err != nil {
 			return nil, err
 		}
-		if bytes += d.Size(); p.mustCharge(bytes) {
+		bytes += d.Size()
+		if p.mustCharge(bytes) {
 			if err := p.keep(env, bytes, r.n); err != nil {
 				return nil, err
 			}
@@ -298,7 +299,7 @@ func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {
 	if e.Cast.Volatility == 's' {
 		b.effects.stable++
 	}
-	if e.Cast.Relabel && kindOf(e.Input.Type()) == kindOf(to) || widens(from, to) {
+	if (e.Cast.Relabel && kindOf(e.Input.Type()) == kindOf(to)) || widens(from, to) {
 		return &relabeled{argument: input, t: to}, nil
 	}
 	if k := unaryKernels[castKernel(from, to)]; k.run != nil && kindOf(e.Input.Type()) == k.kind {
@@ -324,7 +325,13 @@ const (
 
 // widens reports whether a cast converts an integer to a wider integer type.
 func widens(from, to *types.T) bool {
-	return from.OID == oidInt2 && (to.OID == oidInt4 || to.OID == oidInt8) || from.OID == oidInt4 && to.OID == oidInt8
+	switch from.OID {
+	case oidInt2:
+		return to.OID == oidInt4 || to.OID == oidInt8
+	case oidInt4:
+		return to.OID == oidInt8
+	}
+	return false
 }
 
 // castKernel returns the name of a cast's kernel, or "" if it has none.

@@ -199,7 +199,8 @@ func sliceOf(a *types.Array, bounds []int64, has []bool) types.Datum {
 		out.Elems = append(out.Elems, a.Elems[at])
 		d := len(index) - 1
 		for ; d >= 0; d-- {
-			if index[d]++; index[d] < high[d] {
+			index[d]++
+			if index[d] < high[d] {
 				break
 			}
 			index[d] = low[d]

@@ -251,7 +251,8 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 				return nil, err
 			}
 			e.set.reset(e.set.t)
-			if e.nullArray = d.Null; !d.Null {
+			e.nullArray = d.Null
+			if !d.Null {
 				for _, elem := range d.Array().Elems {
 					e.set.add(e.rt, elem)
 				}

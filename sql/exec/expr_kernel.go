@@ -291,7 +291,7 @@ func addInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 			i := r.at(n)
 			x, y := a.Ints[i], b.Ints[i]
 			sum := x + y
-			if (sum < low || sum > top || (sum > x) != (y > 0) && y != 0) && !out.Null(i) {
+			if (sum < low || sum > top || ((sum > x) != (y > 0) && y != 0)) && !out.Null(i) {
 				return copyOf(outOfRange)
 			}
 			out.Ints[i] = sum
@@ -306,7 +306,7 @@ func subtractInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 			i := r.at(n)
 			x, y := a.Ints[i], b.Ints[i]
 			difference := x - y
-			if (difference < low || difference > top || (difference < x) != (y > 0) && y != 0) && !out.Null(i) {
+			if (difference < low || difference > top || ((difference < x) != (y > 0) && y != 0)) && !out.Null(i) {
 				return copyOf(outOfRange)
 			}
 			out.Ints[i] = difference

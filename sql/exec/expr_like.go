@@ -41,7 +41,8 @@ func (l *like) matches(s string) (bool, error) {
 	if !found {
 		return false, nil
 	}
-	if s, found = strings.CutSuffix(s, l.parts[last]); !found {
+	s, found = strings.CutSuffix(s, l.parts[last])
+	if !found {
 		return false, nil
 	}
 	for _, part := range l.parts[1:last] {

@@ -190,7 +190,7 @@ func (c *rowCompiler) call(compute types.EvalFunc, strict bool, arguments ...pla
 			err = compiled[i](env, locals, &values[i])
 			null = null || values[i].Null
 		}
-		if err != nil || null && strict {
+		if err != nil || (null && strict) {
 			out.Set(&types.DNull)
 		} else {
 			env.Types.Call = types.Call{First: true, Rows: 1}
@@ -217,7 +217,7 @@ func (c *rowCompiler) logic(arguments []plan.Scalar, decisive bool) rowFunc {
 	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
 		null := false
 		for _, argument := range compiled {
-			if err := argument(env, locals, out); err != nil || !out.Null && out.I != 0 == decisive {
+			if err := argument(env, locals, out); err != nil || (!out.Null && out.I != 0 == decisive) {
 				return err
 			}
 			null = null || out.Null
@@ -335,7 +335,7 @@ func distinctValues(e *plan.Distinct) types.EvalFunc {
 func nullIfEqual(e *plan.NullIf) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		equal, err := e.Equal.Call(ctx, a)
-		if err != nil || !equal.Null && equal.Bool() {
+		if err != nil || (!equal.Null && equal.Bool()) {
 			return types.DNull, err
 		}
 		return a[0], nil

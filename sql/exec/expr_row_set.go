@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -33,11 +32,13 @@ func (b *builder) rowSet(e *plan.Subquery, inner schema) (_ *rowSet, err error) 
 	}
 	s := &rowSet{rt: b.rt}
 	for _, operand := range left {
-		if t := operand.Type(); plan.IsInteger(t) {
-			s.types = append(s.types, types.Int8)
-		} else if s.types = append(s.types, t); rowenc.CanBeKey(t) != nil {
+		t := operand.Type()
+		if plan.IsInteger(t) {
+			t = types.Int8
+		} else if rowenc.CanBeKey(t) != nil {
 			return nil, nil
 		}
+		s.types = append(s.types, t)
 	}
 	if s.left, err = b.scalars(left, nil); err == nil {
 		s.right, err = b.scalars(right, inner)
@@ -68,7 +69,9 @@ func (s *rowSet) add(b *vector.Batch) (bytes int64, err error) {
 			row[i], err = s.encode(i, columns[i].Datum(b.Row(n)))
 			bytes += int64(2*len(row[i]) + 64)
 		}
-		err = cmp.Or(err, s.rt.statement().Reserve(bytes)) // A key can be much longer than its value.
+		if err == nil {
+			err = s.rt.statement().Reserve(bytes) // A key can be much longer than its value.
+		}
 		if slices.Contains(row, "") {
 			s.partial = append(s.partial, row)
 		} else {

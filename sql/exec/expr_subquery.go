@@ -86,7 +86,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	uses, err := b.inner(func() error {
 		var d demand
 		if e.Kind == plan.Exists || e.Kind == plan.All ||
-			e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
+			(e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison))) {
 			d = nextRowOnly
 		} else if e.Kind == plan.One {
 			d = func() int { return 2 } // A second row is an error.
@@ -117,10 +117,11 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		u := b.use(id, s)
 		q.outer, q.correlated = append(q.outer, u), q.correlated || u.position >= 0
 	}
-	if q.uses = uses; q.correlated || !q.volatile {
+	q.uses = uses
+	if q.correlated || !q.volatile {
 		q.uses.columns = nil
 	}
-	q.valid.fixed = b.effects.stable == stable || len(q.outer) == 0 && !b.inlined
+	q.valid.fixed = b.effects.stable == stable || (len(q.outer) == 0 && !b.inlined)
 	if e.Comparison != nil && queryIsVolatile && !q.correlated {
 		q.query = b.materialized(q.query, inner, uses)
 	}
@@ -135,7 +136,8 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		if len(e.Columns) != 1 {
 			return nil, internalf("a scalar subquery of %d columns", len(e.Columns))
 		}
-		if q.column = inner.find(e.Columns[0]); q.column < 0 {
+		q.column = inner.find(e.Columns[0])
+		if q.column < 0 {
 			return nil, internalf("subquery column %d is missing", e.Columns[0])
 		}
 		q.nested = inner[q.column].t.OID == e.T.OID
@@ -219,7 +221,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 // forRow returns the subquery's value for a row, from the cache if it is there.
 func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
-	plain := len(q.left) == 0 && (len(q.outer) == 0 || q.volatile && !q.correlated)
+	plain := len(q.left) == 0 && (len(q.outer) == 0 || (q.volatile && !q.correlated))
 	if plain && q.ready {
 		return q.result, nil
 	}
@@ -329,7 +331,8 @@ func (q *subquery) run() (types.Datum, error) {
 		case plan.Exists:
 			return types.Bool(true), nil
 		case plan.One:
-			if count += b.Length; count > 1 {
+			count += b.Length
+			if count > 1 {
 				return types.Datum{}, pgerror.New(pgerror.CardinalityViolation,
 					"more than one row returned by a subquery used as an expression")
 			}
@@ -418,7 +421,8 @@ func (q *subquery) fillSet() error {
 		if !q.memory.tryGrow(bytes) {
 			// Fall back to running the query for each value that is looked up.
 			q.ready, q.inSet = true, false
-			if q.set = (valueSet{t: q.set.t}); q.rows != nil {
+			q.set = valueSet{t: q.set.t}
+			if q.rows != nil {
 				q.rows.reset()
 			}
 			q.memory.release()

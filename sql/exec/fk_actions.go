@@ -47,7 +47,7 @@ func (k *keyChecks) runActions(ctx context.Context, l *keyList) (*keyList, error
 			err = k.propagateAll(ctx, part.list, m, part.action)
 		}
 		if part.action == catalog.SetDefault ||
-			part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
+			(part.action == catalog.Cascade && part.list == &changed && !sameTypes(m)) {
 			// Check these keys again at the end of the statement, because rows may still reference them after the
 			// action: the column's default may equal the removed key, and so may a cascaded key after it has been
 			// rounded to the referencing column's type.
@@ -86,7 +86,7 @@ func (k *keyChecks) propagateAll(ctx context.Context, l *keyList, m *KeyMapper, 
 	if m.referencing.IsPartitioned() {
 		return k.propagateToPartitions(ctx, l, m, action, event)
 	}
-	if t := m.referencing; t.Rules.Has(event) || t.IsPartition() && event == catalog.OnUpdate {
+	if t := m.referencing; t.Rules.Has(event) || (t.IsPartition() && event == catalog.OnUpdate) {
 		return k.propagateAsStatements(ctx, l, m, action)
 	}
 	if !m.referencing.Triggers.HasRowTrigger(catalog.Before, event) {

@@ -143,7 +143,7 @@ func valuesOf(row []types.Datum, columns []catalog.ColumnID) []types.Datum {
 func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
 	for _, c := range columns {
 		x, y := a[c-1], b[c-1]
-		if x.Null != y.Null || !x.Null && !equalDatums(nil, t.Columns[c-1].Type, x, y) {
+		if x.Null != y.Null || (!x.Null && !equalDatums(nil, t.Columns[c-1].Type, x, y)) {
 			return false
 		}
 	}
@@ -174,7 +174,7 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
 		// Values that are equal in this table can differ in the type or collation of the referenced key.
-		if !fk.IsChecked() || !k.enforced(fk, old != nil) || old != nil && identicalIn(t, old, row, fk.Columns) {
+		if !fk.IsChecked() || !k.enforced(fk, old != nil) || (old != nil && identicalIn(t, old, row, fk.Columns)) {
 			continue
 		}
 		nulls := 0
@@ -209,7 +209,7 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 // removedKey is removed for one foreign key.
 func (k *keyChecks) removedKey(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
 	if !fk.HasActions() || !k.enforced(fk, row != nil) ||
-		row != nil && identicalIn(t, old, row, fk.ReferencedColumns) ||
+		(row != nil && identicalIn(t, old, row, fk.ReferencedColumns)) ||
 		slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
 		return nil
 	}

@@ -117,7 +117,7 @@ func (d *Deferred) defers(id catalog.ID, deferrable, initially bool) bool {
 	if !ok {
 		m = d.modes.all
 	}
-	return m == deferred || m == asDeclared && initially
+	return m == deferred || (m == asDeclared && initially)
 }
 
 // add queues a check for the end of the transaction, and charges the given number of bytes for it.
@@ -178,7 +178,7 @@ func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 
 func (p pendingCheck) run(ctx context.Context, k *keyChecks, calls *deferredCalls) error {
 	// Of the checks of keys, only that of an exclusion constraint evaluates expressions.
-	if p.role != "" && (p.keys == nil || p.keys.unique != nil && p.keys.unique.Exclusion != nil) {
+	if p.role != "" && (p.keys == nil || (p.keys.unique != nil && p.keys.unique.Exclusion != nil)) {
 		defer k.rt.env.Roles.RestrictTo(p.role)()
 	}
 	if p.keys == nil {

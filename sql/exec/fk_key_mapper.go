@@ -78,7 +78,7 @@ var exactGroups = [][]*types.T{
 func newKeyConversion(from, to *types.T) (keyConversion, bool) {
 	c := keyConversion{referencing: from, referenced: to}
 	sameEquality := from.Collation == to.Collation ||
-		!from.Collation.IsNondeterministic() && !to.Collation.IsNondeterministic()
+		(!from.Collation.IsNondeterministic() && !to.Collation.IsNondeterministic())
 	if from.OID == to.OID {
 		c.invertible = sameEquality
 		return c, true
@@ -115,7 +115,7 @@ func CanReference(from, to *types.T) bool {
 		to, _ = types.ByOID(types.InetOID)
 	}
 	return from.OID == to.OID || inOneGroup(operatorFamilies, from, to) ||
-		from.Elem == nil && types.CanCast(from, to, types.ImplicitCast)
+		(from.Elem == nil && types.CanCast(from, to, types.ImplicitCast))
 }
 
 func inOneGroup(groups [][]*types.T, a, b *types.T) bool {

@@ -180,7 +180,7 @@ func (k *keyChecks) propagateToPartitions(
 
 // isPlainMember reports whether an action on a table of a hierarchy neither moves rows nor depends on the statement.
 func isPlainMember(t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents) bool {
-	if t.Rules.Has(event) || t.IsPartitioned() && t.Detaching() != 0 {
+	if t.Rules.Has(event) || (t.IsPartitioned() && t.Detaching() != 0) {
 		return false
 	}
 	if t.IsPartitioned() && event == catalog.OnUpdate {

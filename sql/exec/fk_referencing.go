@@ -153,7 +153,8 @@ func (r *referencing) findEqual(
 		if err != nil {
 			return err
 		}
-		if spans[n] = (keySpan{start: start}); !exact {
+		spans[n] = (keySpan{start: start})
+		if !exact {
 			spans[n].end = keys.PrefixEnd(start)
 		}
 		origins[n] = int32(n)

@@ -86,7 +86,7 @@ func hashDatum(rt *runtime, t *types.T, d types.Datum, scratch []byte) (uint64, 
 		}
 	}
 	// Hash jsonb values directly, because computing their key encoding would require parsing the document.
-	if t.OID == oidJSONB || t.Elem != nil && t.Elem.OID == oidJSONB {
+	if t.OID == oidJSONB || (t.Elem != nil && t.Elem.OID == oidJSONB) {
 		return types.HashTo(0, t, d), scratch
 	}
 	key, err := rowenc.AppendKey(scratch[:0], t, d, false)
@@ -127,7 +127,7 @@ func hashColumn(rt *runtime, v *vector.Vector, r rows, hashes []uint64, scratch 
 			hashes[n] = mix(hashes[n], h)
 		}
 	case k == stringKind &&
-		(v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && !v.Type.Collation.IsNondeterministic()):
+		(v.Type.IsEqualByBytes() || (v.Type.OID == oidBPChar && !v.Type.Collation.IsNondeterministic())):
 		padded := v.Type.OID == oidBPChar
 		for n := range r.n {
 			i := r.at(n)

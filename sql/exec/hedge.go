@@ -119,7 +119,7 @@ func (h *hedge) decideByCount(ctx context.Context) error {
 			fits, err = h.held.fits()
 		}
 	}
-	if err != nil || fits && int64(h.held.length) >= required.I {
+	if err != nil || (fits && int64(h.held.length) >= required.I) {
 		return err
 	}
 	return h.fallBack(ctx)

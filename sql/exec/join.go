@@ -48,7 +48,8 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 		if n.Kind == plan.Right || n.Kind == plan.Full {
 			return nil, nil, internalf("a lateral right or full join")
 		}
-		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
+		p.pace = b.paceSince(before)
+		if p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
 			p.pace.demand = nextRowOnly
 		}
 		j := &lateralJoin{rt: b.rt, left: left, right: right, output: p, outer: outer}

@@ -273,7 +273,8 @@ func (j *hashJoin) addCandidates() (done bool) {
 				return false
 			}
 			j.output.addSlot(j.input, i, false, j.next)
-			if j.next = j.following(i); j.firstDecides {
+			j.next = j.following(i)
+			if j.firstDecides {
 				j.next = -1
 			}
 			if j.table == nil && !j.output.yieldsRight() && j.next >= firstTested && j.next&(j.next-1) == 0 {
@@ -296,7 +297,7 @@ func (j *hashJoin) addCandidates() (done bool) {
 }
 
 func (j *hashJoin) firstCandidate(i int) int32 {
-	if j.table == nil || j.nullAware && anyNull(j.keys, i) {
+	if j.table == nil || (j.nullAware && anyNull(j.keys, i)) {
 		if j.store.length == 0 {
 			return -1
 		}
@@ -309,7 +310,7 @@ func (j *hashJoin) firstCandidate(i int) int32 {
 }
 
 func (j *hashJoin) following(i int) int32 {
-	if j.table == nil || j.nullAware && anyNull(j.keys, i) {
+	if j.table == nil || (j.nullAware && anyNull(j.keys, i)) {
 		if int(j.next)+1 == j.store.length {
 			return -1
 		}

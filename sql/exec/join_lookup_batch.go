@@ -195,7 +195,8 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 			if err != nil {
 				return nil, 0, err
 			}
-			if w.start, all = slices.Clip(key), key[len(key):]; !exact {
+			w.start, all = slices.Clip(key), key[len(key):]
+			if !exact {
 				w.end = keys.PrefixEnd(key)
 			}
 		}
@@ -273,7 +274,8 @@ func (l *lookupReader) reads() *plan.ReadStats { return l.fetcher.reads() }
 func (l *lookupReader) Close() error {
 	l.fetcher.close()
 	l.gathered.reset()
-	if l.page, l.order = nil, nil; cap(l.wanted) > vector.Size {
+	l.page, l.order = nil, nil
+	if cap(l.wanted) > vector.Size {
 		l.wanted, l.spans, l.origins = nil, nil, nil
 	}
 	return l.input.Close()

@@ -49,7 +49,8 @@ func (m *memoized) Open(ctx context.Context) error {
 	for _, u := range m.outer {
 		m.key = appendExactEncoding(m.key, u.t, m.rt.outerValue(u.id))
 	}
-	if m.rows, m.hit = m.results[string(m.key)]; m.hit {
+	m.rows, m.hit = m.results[string(m.key)]
+	if m.hit {
 		return nil
 	}
 	m.recording = m.reserve(int64(len(m.key)) + 64)

@@ -167,7 +167,7 @@ func (p *joinOutput) fill(r rows, compared bool) {
 			v.Gather(p.source.Columns[c], p.leftRow, r.selection, r.n)
 		}
 	}
-	if p.store == nil || !compared && !p.yieldsRight() {
+	if p.store == nil || (!compared && !p.yieldsRight()) {
 		return
 	}
 	for c, v := range p.right {
@@ -293,7 +293,7 @@ func (p *joinOutput) testInTurn() (_ rows, err error) {
 		if end {
 			matched = false
 		}
-		if end || matched && !p.yieldsRight() {
+		if end || (matched && !p.yieldsRight()) {
 			continue
 		}
 		var passes bool
@@ -358,7 +358,7 @@ func (p *joinOutput) choose(passed rows) {
 			if p.marks != nil && p.rightRow[i] >= 0 {
 				p.marks[p.rightRow[i]>>6] |= 1 << (p.rightRow[i] & 63)
 			}
-			if p.kind == plan.Semi && !p.matched || p.kind != plan.Semi && p.kind != plan.Anti {
+			if (p.kind == plan.Semi && !p.matched) || (p.kind != plan.Semi && p.kind != plan.Anti) {
 				p.selection = append(p.selection, int32(i))
 			}
 			p.matched = true

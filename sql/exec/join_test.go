@@ -60,7 +60,9 @@ func TestJoins(t *testing.T) {
 						t.Fatal(err)
 					}
 					want := naiveJoin(kind, left, right, func(a, b []types.Datum) bool {
-						same := !a[0].Null && !b[0].Null && a[0].I == b[0].I || variant == 2 && a[0].Null && b[0].Null
+						equal := !a[0].Null && !b[0].Null && a[0].I == b[0].I
+						bothNull := a[0].Null && b[0].Null
+						same := equal || (variant == 2 && bothNull)
 						return same && (variant != 1 || a[1].I < b[1].I)
 					})
 					got := strings.Split(show(rows), "\n")

@@ -76,9 +76,9 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 // isSkippable reports whether the projections at the top of n need not be computed for the rows that OFFSET discards.
 func isSkippable(n plan.Node) bool {
 	p, ok := n.(*plan.Project)
-	return !ok || isSkippable(p.Input) && !slices.ContainsFunc(p.Items, func(i plan.Item) bool {
+	return !ok || (isSkippable(p.Input) && !slices.ContainsFunc(p.Items, func(i plan.Item) bool {
 		return plan.IsVolatile(i.Value) || hasEffects(i.Value)
-	})
+	}))
 }
 
 // discard lets the operator below skip rows of the OFFSET itself, before it decodes or fetches them. It returns how
@@ -125,7 +125,8 @@ func (l *rowLimit) Open(ctx context.Context) error {
 			return err
 		}
 		if !d.Null {
-			if l.skip = d.I; l.skip < 0 {
+			l.skip = d.I
+			if l.skip < 0 {
 				return pgerror.New(pgerror.InvalidRowCountInOffset, "OFFSET must not be negative")
 			}
 		}
@@ -136,7 +137,8 @@ func (l *rowLimit) Open(ctx context.Context) error {
 			return err
 		}
 		if !d.Null {
-			if l.left = d.I; l.left < 0 {
+			l.left = d.I
+			if l.left < 0 {
 				return pgerror.New(pgerror.InvalidRowCountInLimit, "LIMIT must not be negative")
 			}
 		}
@@ -148,7 +150,7 @@ func (l *rowLimit) Open(ctx context.Context) error {
 }
 
 func (l *rowLimit) Next(ctx context.Context) (*vector.Batch, error) {
-	for l.left != 0 || l.ties != nil && l.ties.length > 0 {
+	for l.left != 0 || (l.ties != nil && l.ties.length > 0) {
 		b, err := l.Operator.Next(ctx)
 		if err != nil || b == nil {
 			return nil, err

@@ -152,8 +152,8 @@ func (b *builder) targetLocks(
 
 // take locks the rows of a batch. Unless they were rechecked, it fails if one has changed since the snapshot.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
-	if l.held || l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) ||
-		l.strength <= l.granted && len(l.keyColumns) == 0 {
+	if l.held || (l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak())) ||
+		(l.strength <= l.granted && len(l.keyColumns) == 0) {
 		return nil
 	}
 	l.keys = l.keys[:0]
@@ -346,7 +346,8 @@ func (rt *runtime) leaveUnchanged(ctx context.Context, key []byte) error {
 	if !rt.env.InBlock {
 		return nil // The lock ends with the statement.
 	}
-	if rt.unchanged = append(rt.unchanged, key); len(rt.unchanged) < maxGets {
+	rt.unchanged = append(rt.unchanged, key)
+	if len(rt.unchanged) < maxGets {
 		return nil
 	}
 	return rt.sendUnchanged(ctx)
@@ -355,7 +356,8 @@ func (rt *runtime) leaveUnchanged(ctx context.Context, key []byte) error {
 // sendUnchanged tells the leaseholders of the rows of leaveUnchanged, unless the transaction has written them.
 func (rt *runtime) sendUnchanged(ctx context.Context) error {
 	rowKeys := rt.unchanged
-	if rt.unchanged = nil; len(rowKeys) == 0 {
+	rt.unchanged = nil
+	if len(rowKeys) == 0 {
 		return nil
 	}
 	written, err := rt.env.Txn.Modified(ctx, txn.View{}, rowKeys)

@@ -158,7 +158,8 @@ func (v lockedRow) column(t *catalog.Table, id catalog.ColumnID) (types.Datum, e
 		}
 		return types.String(string(packed)), nil
 	}
-	if id = own.ColumnLike(t, id); id == 0 {
+	id = own.ColumnLike(t, id)
+	if id == 0 {
 		return types.DNull, nil
 	}
 	return v.decodeOne(id)

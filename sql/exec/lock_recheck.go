@@ -144,7 +144,8 @@ func (r *recheckingLock) lock(ctx context.Context, t int, b *vector.Batch) error
 			table.locker.lock.Strength = kvpb.LockStrength(strengths[rest[0]])
 		}
 		run := rest[:n]
-		if rest = rest[n:]; table.locker.lock.Strength == kvpb.LockNone {
+		rest = rest[n:]
+		if table.locker.lock.Strength == kvpb.LockNone {
 			continue
 		}
 		err := table.eachTable(ctx, b, run, func(locker *rowLocker, keys [][]byte, rows []int32) error {
@@ -183,7 +184,7 @@ func (r *recheckingLock) lockRun(
 	}
 	modified, err := r.rt.modified(ctx, keys)
 	for k := range modified {
-		lost[rows[k]] = lost[rows[k]] || modified[k] && !superseded[k]
+		lost[rows[k]] = lost[rows[k]] || (modified[k] && !superseded[k])
 	}
 	return err
 }
@@ -304,7 +305,7 @@ func (r *recheckingLock) evaluate(steps []recheckStep) (bool, error) {
 			continue
 		}
 		holds, err := allTrue(step.conditions, &r.row)
-		if err != nil || !holds && step.nulls == nil {
+		if err != nil || (!holds && step.nulls == nil) {
 			return false, err
 		}
 		if !holds {

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -132,7 +131,8 @@ type vectorMeter struct {
 // meter increments *count, the number of expressions of one kind in the plan, and returns the vectorMeter for the new
 // expression. The meter charges nothing for the first freeOperations expressions.
 func (b *builder) meter(count *int) vectorMeter {
-	if *count++; *count <= freeOperations {
+	*count++
+	if *count <= freeOperations {
 		return vectorMeter{}
 	}
 	return vectorMeter{rt: b.rt}
@@ -147,7 +147,10 @@ func (m *vectorMeter) charge(r rows) error {
 	if m.memory == nil {
 		m.memory = &valueMemory{}
 	}
-	return cmp.Or(m.rt.ctx.Err(), m.memory.chargeUntilClose(m.rt, fullVectorBytes))
+	if err := m.rt.ctx.Err(); err != nil {
+		return err
+	}
+	return m.memory.chargeUntilClose(m.rt, fullVectorBytes)
 }
 
 // meteredScalar wraps an expression that exceeds the plan's free allowance (freeOperations), and charges the session
@@ -160,7 +163,7 @@ type meteredScalar struct {
 // metered wraps a compiled expression in a meteredScalar if the plan has used up its free allowance of vectors. An AND
 // is never wrapped, because selectTrue recognizes it by its Go type.
 func (b *builder) metered(s scalar) scalar {
-	if l, ok := s.(*logic); ok && !l.or || isSingle(s) {
+	if l, ok := s.(*logic); (ok && !l.or) || isSingle(s) {
 		return s
 	}
 	if meter := b.meter(&b.operations); meter.rt != nil {

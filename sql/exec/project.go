@@ -38,7 +38,8 @@ func (b *builder) project(n *plan.Project) (Operator, schema, error) {
 	}
 	before := b.effects
 	compile := b.retryable
-	if p.unrepeatable = slices.ContainsFunc(values, hasEffects); p.unrepeatable {
+	p.unrepeatable = slices.ContainsFunc(values, hasEffects)
+	if p.unrepeatable {
 		compile = b.scalars
 	}
 	if p.items, err = compile(values, s); err != nil {
@@ -66,7 +67,8 @@ func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
 func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 	if l := p.limit; l != nil && l.left >= 0 && l.left < int64(b.Length)-l.skip {
 		p.wanted = *b
-		if b, p.wanted.Length = &p.wanted, int(l.skip+l.left); b.Selection != nil {
+		b, p.wanted.Length = &p.wanted, int(l.skip+l.left)
+		if b.Selection != nil {
 			b.Selection = b.Selection[:b.Length]
 		}
 	}

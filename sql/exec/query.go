@@ -53,7 +53,8 @@ func Prepare(ctx context.Context, pool budget.Pool, p *plan.Plan) (*Prepared, er
 		b.stats[n].op.(*scan).short.sole = true
 	}
 	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
-	if rt.mayShareMembers = rt.routers > 0 && rt.routers+len(rt.writers) > 1; rt.mayShareMembers {
+	rt.mayShareMembers = rt.routers > 0 && rt.routers+len(rt.writers) > 1
+	if rt.mayShareMembers {
 		for _, w := range rt.writers {
 			w.contested = true
 		}
@@ -103,7 +104,8 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		p.rt, p.root, p.stats = fresh.rt, fresh.root, fresh.stats
 	}
 	rt := p.rt
-	if rt.env, rt.ctx = env, ctx; env.View != nil {
+	rt.env, rt.ctx = env, ctx
+	if env.View != nil {
 		rt.view = *env.View
 	} else {
 		rt.view = env.Txn.View()
@@ -174,7 +176,8 @@ func (q *Query) Open(ctx context.Context) error {
 // locks rows and calls volatile functions only for rows that are certain to be read: without a promise it does so
 // for one row in each call of Next. The promise holds until it is replaced.
 func (q *Query) Expect(rows int64) {
-	if q.prepared.rt.expected = int(rows); rows == 0 || q.prepared.writes {
+	q.prepared.rt.expected = int(rows)
+	if rows == 0 || q.prepared.writes {
 		q.prepared.rt.expected = allRows
 	}
 }

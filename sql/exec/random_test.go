@@ -94,7 +94,8 @@ func (d *queryGenerator) from() (text string, tables []string) {
 	for _, name := range []string{"b", "c"}[:d.IntN(3)] {
 		text += fmt.Sprintf(" %s join %s %s on %s.%s = %[3]s.%[6]s", d.one("", "", "", "left", "right", "full"),
 			d.one("medium", "small"), name, d.one(tables...), d.one("id", "k", "part"), d.one("id", "k"))
-		if tables = append(tables, name); d.IntN(3) > 0 {
+		tables = append(tables, name)
+		if d.IntN(3) > 0 {
 			text += " and " + d.condition(0, name, name, "a")
 		}
 	}

@@ -18,7 +18,8 @@ func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 		b.View = &rt.view
 		defer func() { b.View = nil }()
 	}
-	if b.Changes = rt.writes; b.Wait == kvpb.WaitSkip {
+	b.Changes = rt.writes
+	if b.Wait == kvpb.WaitSkip {
 		b.Candidates = &rt.candidates
 	}
 	switch rt.env.baseReads {

@@ -35,7 +35,8 @@ func (q pendingSubquery) evaluate() error { return q.constant.setValue(q.t, q.co
 // setValue evaluates an expression without columns, and stores the result in a constant.
 func (x *expression) setValue(t *types.T, compiled scalar) error {
 	d, err := evalOne(compiled)
-	if x.Null = d.Null; err == nil && !d.Null {
+	x.Null = d.Null
+	if err == nil && !d.Null {
 		x.Value = rowenc.AppendValue(nil, t, d)
 	}
 	return err
@@ -47,7 +48,8 @@ func (x *expression) setValue(t *types.T, compiled scalar) error {
 func newFragment(s *scan) *fragment {
 	p, n := fragmentBuilder{b: builder{rt: s.rt}}, s.node
 	out := &fragment{Version: fragmentVersion, indexRead: *p.indexRead(n.Table, n.Index, n.Columns)}
-	if out.Filter = p.expressions(n.Filter); p.unsupported {
+	out.Filter = p.expressions(n.Filter)
+	if p.unsupported {
 		return nil
 	}
 	room := maxBloomFilterBytes
@@ -156,7 +158,8 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
 		switch e.(type) {
 		case *plan.Cast, *plan.Call:
-			if p.unsupported = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.unsupported {
+			p.unsupported = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily
+			if p.unsupported {
 				return nil
 			}
 		}
@@ -188,7 +191,7 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 		p.unsupported = p.unsupported || plan.ReadsCatalog(e.Arguments)
 	case *plan.Cast:
 		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
-		p.unsupported = p.unsupported || e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
+		p.unsupported = p.unsupported || e.Cast.Volatility != 'i' || (e.Cast.To.Typmod >= 0 && !e.Cast.Relabel)
 		t := p.storedType(e.Cast.To)
 		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
 	case *plan.And:

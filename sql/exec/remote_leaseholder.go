@@ -48,7 +48,8 @@ func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Bat
 	for i := range b.Requests {
 		if q := &b.Requests[i]; len(q.Fragment) > 0 {
 			hasFragments = true
-			if q.Buffer, _ = l.buffers.Get().(*kvpb.Buffer); q.Buffer == nil {
+			q.Buffer, _ = l.buffers.Get().(*kvpb.Buffer)
+			if q.Buffer == nil {
 				q.Buffer = &kvpb.Buffer{}
 			}
 		}

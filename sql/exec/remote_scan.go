@@ -38,7 +38,7 @@ func (rt *runtime) rangeSpans(ctx context.Context, span keySpan) []RangeSpan {
 // that has no filter and reads most columns gains nothing from pushdown.
 func (s *scan) fragment() []byte {
 	n := s.node
-	if !s.pushDown || len(n.Filter)+len(s.bloomFilters) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
+	if !s.pushDown || (len(n.Filter)+len(s.bloomFilters) == 0 && 2*len(n.Columns) > len(n.Table.Columns)) {
 		return nil
 	}
 	return newFragment(s).marshal()

@@ -172,7 +172,8 @@ func (c *storedColumn) copyTo(v *vector.Vector, to, i int) {
 	case stringKind:
 		v.Strings[to] = c.strings[i]
 	case decimalKind:
-		if v.Decimals[to] = c.decimals[i]; v.Decimals[to].Scale == vector.Large {
+		v.Decimals[to] = c.decimals[i]
+		if v.Decimals[to].Scale == vector.Large {
 			v.SetRef(to, c.refs[i])
 		}
 	default:
@@ -261,7 +262,8 @@ func (c *storedColumn) keep(rows []int32, texts *vector.StringArena) (bytes int6
 			c.strings[to] = texts.Copy(c.strings[from])
 			bytes += int64(len(c.strings[to]))
 		case decimalKind:
-			if c.decimals[to] = c.decimals[from]; c.decimals[to].Scale == vector.Large && !old.null(int(from)) {
+			c.decimals[to] = c.decimals[from]
+			if c.decimals[to].Scale == vector.Large && !old.null(int(from)) {
 				bytes += c.setLarge(to, c.refs[from])
 			} else if to < len(c.refs) {
 				c.refs[to] = nil

@@ -279,7 +279,7 @@ const fewEntries = 8
 // decode decodes and filters the next n entries of the page into a batch. If the filter fails, the batch ends before
 // the failing entry and s.failure is set.
 func (s *scan) decode(out *scanned, n int) error {
-	if n > fewEntries || len(s.filter) > 0 && s.decoder.HasLarge(s.page[:n]) {
+	if n > fewEntries || (len(s.filter) > 0 && s.decoder.HasLarge(s.page[:n])) {
 		prepareVectors(out.columns, n)
 		out.Batch = vector.Batch{Columns: out.columns, Length: n}
 		r, err := rows{n: n}, s.entries.Locate(s.page[:n], nil)
@@ -343,7 +343,8 @@ func (s *scan) decodeSelected(out *scanned, r rows, decode func(i int, r rows) e
 		if err := column(bloom.Column); err != nil {
 			return r, err
 		}
-		if r, out.selected = bloom.apply(out.columns[bloom.Column], r, out.selected); s.rt.env.Statistics {
+		r, out.selected = bloom.apply(out.columns[bloom.Column], r, out.selected)
+		if s.rt.env.Statistics {
 			s.fetcher.stats().bloomDropped.Add(int64(before - r.n))
 		}
 	}
@@ -406,10 +407,12 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		}
 		if s.skipping {
 			skipped := s.offset.discard(len(s.page))
-			if s.page = s.page[skipped:]; s.left > 0 {
+			s.page = s.page[skipped:]
+			if s.left > 0 {
 				s.left -= int64(skipped)
 			}
-			if s.skipping = len(s.page) == 0; s.skipping {
+			s.skipping = len(s.page) == 0
+			if s.skipping {
 				continue
 			}
 		}

@@ -171,7 +171,7 @@ func (f *fetcher) mayBeCached() bool {
 		return false
 	}
 	s, _ := f.rt.env.ScanCache.Find(f.spans[0].start)
-	return s != nil && !s.Changed || len(f.cache.following) > 0
+	return (s != nil && !s.Changed) || len(f.cache.following) > 0
 }
 
 // scanCached sets f.cache.rows to the first entries of the first remaining span.
@@ -202,7 +202,7 @@ func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 func (f *fetcher) findFollowing(ctx context.Context) (ok bool, err error) {
 	span, cache := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}, f.rt.env.ScanCache
 	found, next := cache.Find(span.Key)
-	if found != nil && (found.Sparse || found.Changed && f.rt.env.ForceParallel) {
+	if found != nil && (found.Sparse || (found.Changed && f.rt.env.ForceParallel)) {
 		cache.Remove(found)
 		found, next = cache.Find(span.Key)
 	}
@@ -348,7 +348,8 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 		end := first
 		if span.end != nil {
 			end = s.Search(span.end, first)
-			if done = bytes.Compare(span.end, s.Span.EndKey) <= 0; !done {
+			done = bytes.Compare(span.end, s.Span.EndKey) <= 0
+			if !done {
 				span.start = s.Span.EndKey
 			}
 		} else if first < s.Len() && bytes.Equal(s.Key(first), span.start) {
@@ -432,7 +433,8 @@ func (s *scan) decodeCached(out *scanned) error {
 		}
 		return s.entries.Column(i, out.columns[i], r.selection, r.n)
 	})
-	if out.Length, out.Selection = r.n, r.selection; err != nil && isRowError(err) {
+	out.Length, out.Selection = r.n, r.selection
+	if err != nil && isRowError(err) {
 		err = s.decodeEach(out, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n))
 	}
 	c.first += n

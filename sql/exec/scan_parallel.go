@@ -62,7 +62,7 @@ func (s *scan) parallelize(ctx context.Context) error {
 	if !s.pushDown {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
 	}
-	if readers < 2 || len(parts) == len(s.ranges) && s.assigned == nil {
+	if readers < 2 || (len(parts) == len(s.ranges) && s.assigned == nil) {
 		return nil
 	}
 	whole := *s.node

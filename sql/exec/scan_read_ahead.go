@@ -152,7 +152,7 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 				more, err = a.readInto(ctx, reader, batch)
 				return err
 			})
-			if err == nil && !more || err != nil && ctx.Err() != nil {
+			if (err == nil && !more) || (err != nil && ctx.Err() != nil) {
 				a.free <- batch
 				return
 			}

@@ -70,7 +70,8 @@ func (m *shardMerger) nextPage(ctx context.Context) (_ []kvpb.KeyValue, err erro
 	m.page = m.page[:0]
 	for len(m.shards) > 0 {
 		least := slices.MinFunc(m.shards, func(a, b *shardReader) int { return m.order(a.page[0].Key, b.page[0].Key) })
-		if m.page, least.page = append(m.page, least.page[0]), least.page[1:]; len(least.page) == 0 {
+		m.page, least.page = append(m.page, least.page[0]), least.page[1:]
+		if len(least.page) == 0 {
 			break
 		}
 	}

@@ -48,7 +48,7 @@ func soleScan(p *plan.Plan) *plan.Scan {
 func (s *scan) openSole(ctx context.Context, first int64) error {
 	env := s.rt.env
 	t, ok := env.Txn.(*txn.Txn)
-	if !ok || !env.OfClient || !env.OwesBarrier && !s.pushDown || s.short.execution == s.rt.execution {
+	if !ok || !env.OfClient || (!env.OwesBarrier && !s.pushDown) || s.short.execution == s.rt.execution {
 		return nil
 	}
 	s.short.execution = s.rt.execution

@@ -73,7 +73,7 @@ func (x *indexSpan) appendKeySpans(spans []keySpan, l *rowenc.Layout, scratch *[
 	values := (*scratch)[:0]
 	for i, e := range x.equal {
 		d, err := evalOne(e)
-		if err != nil || d.Null && (x.nullEqual == nil || !x.nullEqual[i]) {
+		if err != nil || (d.Null && (x.nullEqual == nil || !x.nullEqual[i])) {
 			return spans, err
 		}
 		values = append(values, d)

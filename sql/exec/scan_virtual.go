@@ -98,7 +98,8 @@ func (v *virtualScan) Open(ctx context.Context) error {
 				values = d.Array().Elems
 			}
 			for _, d := range values {
-				if v.scratch = appendExactEncoding(v.scratch, t, d); !d.Null { // NULL equals nothing
+				v.scratch = appendExactEncoding(v.scratch, t, d)
+				if !d.Null { // NULL equals nothing
 					out.Values, c.wanted = append(out.Values, d), append(c.wanted, types.HashTo(0, t, d))
 				}
 			}
@@ -107,7 +108,7 @@ func (v *virtualScan) Open(ctx context.Context) error {
 		v.scratch, c.wanted = append(v.scratch, 0xff), slices.Compact(c.wanted)
 		constraints = append(constraints, out)
 	}
-	if v.execution != v.rt.execution || !v.complete && string(v.scratch) != string(v.image) {
+	if v.execution != v.rt.execution || (!v.complete && string(v.scratch) != string(v.image)) {
 		if err := v.generate(ctx, constraints); err != nil {
 			return err
 		}

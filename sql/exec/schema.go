@@ -46,7 +46,8 @@ func (s schema) types() []*types.T {
 func (s schema) positions(ids []plan.ColumnID) ([]int, error) {
 	positions := make([]int, len(ids))
 	for i, id := range ids {
-		if positions[i] = s.find(id); positions[i] < 0 {
+		positions[i] = s.find(id)
+		if positions[i] < 0 {
 			return nil, internalf("column %d is not in the input", id)
 		}
 	}

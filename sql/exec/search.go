@@ -150,7 +150,8 @@ func (s *indexSearch) nextSpans(ctx context.Context) ([]keySpan, error) {
 			end = list.rows[lastPageRows]
 		}
 		rows := list.take(s.position, end)
-		if s.position = max(s.position, end); len(rows) > 0 {
+		s.position = max(s.position, end)
+		if len(rows) > 0 {
 			return pointSpans(s.prefix, rows), nil
 		}
 	}

@@ -81,7 +81,8 @@ func (x *nearestSearch) begin() (pageSource, error) {
 	if err != nil || count.Null || x.target.Null || max(count.I, offset.I) > maxNearestRows {
 		return nil, err
 	}
-	if x.wanted = int(max(count.I, 1)); !offset.Null {
+	x.wanted = int(max(count.I, 1))
+	if !offset.Null {
 		x.wanted += int(max(offset.I, 0))
 	}
 	x.reader, x.distances, x.returned, x.done = newPostingReader(&x.scan.fetcher), nil, map[string]struct{}{}, false

@@ -199,7 +199,8 @@ func (l *postingList) advance(ctx context.Context, from string, n int) error {
 		l.rows = append(l.rows, l.reader.strings.Make(row))
 		return nil
 	})
-	if l.horizon = endOfRows; len(left) > 0 {
+	l.horizon = endOfRows
+	if len(left) > 0 {
 		l.horizon = string(left[0].start[len(l.whole.start):])
 	}
 	return err
@@ -271,7 +272,7 @@ func (l *segmentedList) decodeToHorizon(from string, candidates []string, first 
 		if err := l.decode(&s.SegmentReader, from, candidates); err != nil {
 			return err
 		}
-		overlaps = overlaps || first < before && before < len(l.rows) && l.rows[before] <= l.rows[before-1]
+		overlaps = overlaps || (first < before && before < len(l.rows) && l.rows[before] <= l.rows[before-1])
 		if s.Valid() {
 			open = append(open, *s)
 		} else {
@@ -279,7 +280,8 @@ func (l *segmentedList) decodeToHorizon(from string, candidates []string, first 
 		}
 	}
 	clear(l.open[len(open):])
-	if l.open = open; overlaps {
+	l.open = open
+	if overlaps {
 		slices.Sort(l.rows[first:])
 		l.rows = l.rows[:first+len(slices.Compact(l.rows[first:]))]
 	}
@@ -408,7 +410,8 @@ type intersection struct {
 }
 
 func (x *intersection) advance(ctx context.Context, from string, n int) error {
-	if from = max(from, x.horizon); from == endOfRows {
+	from = max(from, x.horizon)
+	if from == endOfRows {
 		return nil
 	}
 	if err := x.probe(ctx, from, probePostings); err != nil {
@@ -424,7 +427,8 @@ func (x *intersection) advance(ctx context.Context, from string, n int) error {
 			return err
 		}
 	}
-	if x.abandoned = len(x.parts) == 0; x.abandoned || x.parts[0].buffer().horizon <= from {
+	x.abandoned = len(x.parts) == 0
+	if x.abandoned || x.parts[0].buffer().horizon <= from {
 		return nil
 	}
 	end := x.parts[0].buffer().horizon
@@ -484,7 +488,7 @@ func (x *intersection) narrow(ctx context.Context, candidates []string) ([]strin
 			if err != nil {
 				return nil, err
 			}
-			dense = dense || started && b.horizon <= last
+			dense = dense || (started && b.horizon <= last)
 		}
 		known := b.take(first, min(b.horizon, last+"\x00"))
 		candidates = slices.DeleteFunc(candidates, func(row string) bool {

@@ -34,7 +34,7 @@ func (s *vectorSearch) next(ctx context.Context) ([]string, bool, error) {
 	n, farthest := max(s.wanted+s.wanted/2+1, len(s.returned)), s.farthestWanted()
 	tooFew := math.IsInf(farthest, 1)
 	for !s.partitions.HasReadEnough(farthest) ||
-		tooFew && !s.partitions.IsExhausted() && len(s.pool) < poolFactor*(len(s.returned)+n) {
+		(tooFew && !s.partitions.IsExhausted() && len(s.pool) < poolFactor*(len(s.returned)+n)) {
 		if ok, err := s.readPartition(ctx); !ok {
 			return nil, false, err
 		}

@@ -49,7 +49,7 @@ func (b *builder) setCalls(items []plan.SetItem, s schema) ([]*setCall, schema, 
 		}
 		columns := b.schemaOf(item.Columns)
 		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily ||
-			item.Scalar != nil && len(item.Scalar.Type().Fields) > 0
+			(item.Scalar != nil && len(item.Scalar.Type().Fields) > 0)
 		if f := item.Function; f != nil && len(columns) == 1 && len(f.Return.Fields) == 1 {
 			// The only field of the result is itself a row.
 			c.spreads = c.spreads || f.Return.OID != columns[0].t.OID
@@ -353,7 +353,7 @@ func (b *builder) rowsFrom(n *plan.FunctionScan) (Operator, schema, error) {
 	var all schema
 	for _, item := range n.Sets {
 		op, s, err := b.functionScan(item)
-		if err != nil || len(n.Sets) == 1 && n.Ordinality == 0 {
+		if err != nil || (len(n.Sets) == 1 && n.Ordinality == 0) {
 			return op, s, err
 		}
 		columns := newVectors(s.types())

@@ -58,7 +58,8 @@ func (s *sorter) Open(ctx context.Context) error {
 	s.peak, s.disk = 0, 0
 	s.filled, s.end, s.batch = false, false, nil
 	if l := s.above; l != nil {
-		if s.limit = 0; l.left > 0 && max(l.left, l.skip) < math.MaxInt32 {
+		s.limit = 0
+		if l.left > 0 && max(l.left, l.skip) < math.MaxInt32 {
 			s.limit = l.left + l.skip
 		}
 	}
@@ -140,7 +141,8 @@ func (s *sorter) addGroup() (ended bool, err error) {
 		if s.groupKey.length == 0 {
 			s.groupKey.appendRow(s.keyed, i)
 		}
-		if ended = !equalRow(s.keyed, i, s.groupKey, 0); ended {
+		ended = !equalRow(s.keyed, i, s.groupKey, 0)
+		if ended {
 			break
 		}
 		s.picked = append(s.picked, int32(i))

@@ -90,8 +90,11 @@ func compareStores(rt *runtime, keys []sortKey, a *rowStore, i int, b *rowStore,
 		order := 0
 		if an, bn := ac.null(i), bc.null(j); an || bn {
 			order = compareNulls(an, bn, key.nullsFirst)
-		} else if order = compareColumns(rt, ac, i, bc, j); key.descending {
-			order = -order
+		} else {
+			order = compareColumns(rt, ac, i, bc, j)
+			if key.descending {
+				order = -order
+			}
 		}
 		if order != 0 {
 			return order
@@ -123,7 +126,8 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) ([]int32, 
 		entries[i] = sortEntry{row: int32(i)}
 		flip := !keys[0].nullsFirst
 		if !first.null(i) {
-			if flip = descending; abbreviate {
+			flip = descending
+			if abbreviate {
 				entries[i].prefix = first.prefix(i)
 			}
 		}
@@ -260,7 +264,7 @@ func (c *storedColumn) hasPrefixes() bool {
 		if c.null(i) {
 			continue
 		}
-		if d.Scale == vector.Large || scale != vector.Large && d.Scale != scale {
+		if d.Scale == vector.Large || (scale != vector.Large && d.Scale != scale) {
 			return false
 		}
 		scale = d.Scale

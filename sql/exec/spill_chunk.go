@@ -70,7 +70,8 @@ func (r *run) write(s *rowStore, rows []int32) error {
 		if len(raw) > math.MaxUint32 {
 			return pgerror.New(pgerror.ProgramLimitExceeded, "a row is too large for a temporary file")
 		}
-		if r.file.raw = raw; len(raw) > 4*chunkBytes {
+		r.file.raw = raw
+		if len(raw) > 4*chunkBytes {
 			r.file.raw = nil
 		}
 		if r.indexed {
@@ -132,7 +133,8 @@ func (r *run) read(s *rowStore, at int64) (next int64, err error) {
 	if err := r.readAt(raw, at+chunkHeader); err != nil {
 		return 0, err
 	}
-	if r.file.raw = raw; length > 4*chunkBytes {
+	r.file.raw = raw
+	if length > 4*chunkBytes {
 		r.file.raw = nil
 	}
 	err = r.file.readChunk(raw, s, int(binary.LittleEndian.Uint32(header[4:])), binary.LittleEndian.Uint32(header[8:]))
@@ -267,7 +269,8 @@ func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.St
 	}
 	c.nulls = c.nulls[:0]
 	some := b[0] != 0
-	if b = b[1:]; some {
+	b = b[1:]
+	if some {
 		for range (n + 63) / 64 {
 			c.nulls = append(c.nulls, binary.LittleEndian.Uint64(b))
 			b = b[8:]
@@ -298,7 +301,8 @@ func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.St
 		c.decimals = withLength(c.decimals, n)
 		clear(c.refs)
 		small := b[0] != 0
-		if b = b[1:]; small {
+		b = b[1:]
+		if small {
 			values := make([]int64, n)
 			b = readInts(b, values)
 			for i, v := range values {
@@ -433,7 +437,8 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 	}
 	element := func(t *types.T) (e types.Datum, err error) {
 		null := b[0] == 0
-		if b = b[1:]; null {
+		b = b[1:]
+		if null {
 			return types.DNull, nil
 		}
 		e, b, err = f.readRef(b, t)

@@ -47,7 +47,7 @@ func (p *partitioner) add(columns []*vector.Vector, r rows, hashes []uint64, dep
 	p.staging.appendVectors(columns, r)
 	p.hashes = append(p.hashes, hashes[:r.n]...)
 	fits, err := p.staging.fits()
-	if err != nil || fits && p.staging.account.used < stagingBytes {
+	if err != nil || (fits && p.staging.account.used < stagingBytes) {
 		return err
 	}
 	return p.flush(depth)

@@ -64,7 +64,7 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 		return err
 	}
 	if rows := int64(s.store.length); s.limit > 0 && s.limit <= maxHeap &&
-		(rows > 2*s.limit+vector.Size || !fits && rows > 2*s.limit) {
+		(rows > 2*s.limit+vector.Size || (!fits && rows > 2*s.limit)) {
 		if err := s.prune(); err != nil {
 			return err
 		}
@@ -178,7 +178,8 @@ func (s *rowSorter) mergeInto(ctx context.Context, m *merger, r *run) error {
 		}
 		if s.limit > 0 {
 			s.out.Length = int(min(int64(s.out.Length), left))
-			if left -= int64(s.out.Length); s.out.Length == 0 {
+			left -= int64(s.out.Length)
+			if s.out.Length == 0 {
 				return nil
 			}
 		}
@@ -297,7 +298,8 @@ func (m *merger) next(b *vector.Batch) error {
 		if r.run.largest > 4*chunkBytes {
 			bytes += r.page.rowBytes(r.row)
 		}
-		if r.row++; r.row == r.page.length {
+		r.row++
+		if r.row == r.page.length {
 			more, err := r.more()
 			if err != nil {
 				return err

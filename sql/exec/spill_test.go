@@ -140,7 +140,8 @@ func TestSpill(t *testing.T) {
 			if got := s.run(t, query); !sameRows(want, got, ordered) {
 				t.Errorf("%+v: %s\ngot  %s\nwant %s", with, query, beginning(got), beginning(want))
 			}
-			if wrote := disk.serial.Load() > 0; wrote && with.budget == 0 || !wrote && with.budget == 384<<10 && !fits {
+			unlimited, mustSpill := with.budget == 0, with.budget == 384<<10 && !fits
+			if wrote := disk.serial.Load() > 0; (wrote && unlimited) || (!wrote && mustSpill) {
 				t.Errorf("%+v: %s: written to disk: %v", with, query, wrote)
 			}
 			if used := disk.Used(); used != 0 {
@@ -316,7 +317,8 @@ func TestLargeGroupIsAccounted(t *testing.T) {
 		batch.Length = vector.Size
 		batches := 0
 		env.Input = func(context.Context) (*vector.Batch, error) {
-			if batches++; batches > 1000 {
+			batches++
+			if batches > 1000 {
 				return nil, nil
 			}
 			return batch, nil
@@ -425,7 +427,7 @@ func TestRuns(t *testing.T) {
 			}
 			for c := range ts {
 				want, got := s.columns[c].datum(int(row)), r.page.columns[c].datum(r.row)
-				if want.Null != got.Null || !want.Null && types.Compare(ts[c], want, got) != 0 {
+				if want.Null != got.Null || (!want.Null && types.Compare(ts[c], want, got) != 0) {
 					t.Fatalf("row %d, column %d: got %v, want %v", row, c, got, want)
 				}
 			}

@@ -128,7 +128,8 @@ func (s *triggerSet) fires(ctx context.Context, t *trigger, old, row []types.Dat
 		}
 	}
 	own := t.when.rt
-	if own.env, own.ctx = s.rt.env, ctx; t.execution != s.rt.execution {
+	own.env, own.ctx = s.rt.env, ctx
+	if t.execution != s.rt.execution {
 		t.execution = s.rt.execution
 		own.execution++
 	}

@@ -83,7 +83,8 @@ func (s *triggerSet) updateTextVector(e *types.TriggerEvent, fromColumn bool) (t
 		if err != nil {
 			return types.DNull, err
 		}
-		if needed = needed || slices.Contains(s.assigned, s.visible[i].ID); !fields[i].Null {
+		needed = needed || slices.Contains(s.assigned, s.visible[i].ID)
+		if !fields[i].Null {
 			texts = append(texts, fields[i].S)
 		}
 	}

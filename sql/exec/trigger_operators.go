@@ -79,7 +79,8 @@ func (r *rowTriggers) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
 		if r.batch == nil || r.next == r.batch.Length {
 			b, err := r.Operator.Next(ctx)
-			if r.batch, r.next = b, 0; err != nil || b == nil {
+			r.batch, r.next = b, 0
+			if err != nil || b == nil {
 				return nil, err
 			}
 			if r.locks != nil {
@@ -214,7 +215,8 @@ type transitionScan struct {
 func (s *transitionScan) Open(context.Context) error {
 	s.next = 0
 	for i := range s.rt.env.TransitionTables {
-		if s.table = &s.rt.env.TransitionTables[i]; s.table.Name == s.name {
+		s.table = &s.rt.env.TransitionTables[i]
+		if s.table.Name == s.name {
 			return nil
 		}
 	}

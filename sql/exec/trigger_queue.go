@@ -288,7 +288,8 @@ func (s *triggerSet) fireAfter(ctx context.Context, n int, changes *tableChanges
 	keysPending := !s.withoutKeys && len(s.table.ForeignKeys)+len(s.table.ReferencedBy) > 0
 	for i, t := range s.after {
 		if keysPending && t.Name > catalog.KeyTriggerPrefix {
-			if keysPending, err = false, s.enforceKeys(ctx, old, row); err != nil {
+			keysPending, err = false, s.enforceKeys(ctx, old, row)
+			if err != nil {
 				return err
 			}
 		}

@@ -71,7 +71,7 @@ func (r *triggerRows) SystemColumn(ctx context.Context, name string, old bool) (
 		return types.DNull, column.Type, nil
 	case name == "tableoid":
 		return types.Int(int64(t.ID)), column.Type, nil
-	case !column.ID.IsSystem() || !r.origin.known || !old && r.timing != catalog.After:
+	case !column.ID.IsSystem() || !r.origin.known || (!old && r.timing != catalog.After):
 		return types.DNull, nil, pgerror.Unsupported("the system column " + name + " in this trigger")
 	}
 	row := r.set.rowOf(fields)

@@ -93,7 +93,7 @@ func (u *mergeUnion) Next(ctx context.Context) (_ *vector.Batch, err error) {
 	prepareVectors(u.out.Columns, rows)
 	for u.out.Length = 0; u.out.Length < rows; {
 		side := left
-		if left.ended || !right.ended && left.compare(u.rt, right, u.keys) > 0 {
+		if left.ended || (!right.ended && left.compare(u.rt, right, u.keys) > 0) {
 			side = right
 		}
 		if !side.emit(&u.out) {

@@ -158,7 +158,8 @@ func (v *IncrementalView) apply(ctx context.Context, env *Env, changes *viewChan
 		sources := make([]sourceChanges, len(v.shape.Sources))
 		for i := range sources {
 			s, source := &sources[i], &v.shape.Sources[i]
-			if s.table = changes.table(source.Table.ID); s.table == nil {
+			s.table = changes.table(source.Table.ID)
+			if s.table == nil {
 				continue
 			}
 			defer s.release()
@@ -230,7 +231,7 @@ func (v *IncrementalView) change(
 	for i := range v.shape.Sources {
 		t, start := v.shape.Sources[i].Table, len(v.identity)
 		v.identity, err = appendIdentity(v.identity, t, keyValue)
-		if err != nil || i < len(handled) && handled[i].includes(v.identity[start:]) {
+		if err != nil || (i < len(handled) && handled[i].includes(v.identity[start:])) {
 			return err
 		}
 		values = values[len(t.Primary.Columns):]

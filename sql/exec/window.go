@@ -81,7 +81,8 @@ func (b *builder) window(n *plan.Window) (Operator, schema, error) {
 			return nil, nil, err
 		}
 		if f.Filter != 0 {
-			if item.filter = s.find(f.Filter); item.filter < 0 {
+			item.filter = s.find(f.Filter)
+			if item.filter < 0 {
 				return nil, nil, internalf("filter column %d is not in the input", f.Filter)
 			}
 		}

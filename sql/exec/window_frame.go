@@ -113,8 +113,8 @@ func (f *frame) isTimeOfDay() bool {
 }
 
 func isNaN(t *types.T, d types.Datum) bool {
-	return t.Family == types.FloatFamily && math.IsNaN(d.Float()) ||
-		t.Family == types.DecimalFamily && d.Decimal().Form == apd.NaN
+	return (t.Family == types.FloatFamily && math.IsNaN(d.Float())) ||
+		(t.Family == types.DecimalFamily && d.Decimal().Form == apd.NaN)
 }
 
 // bounds returns the frame [start, end) of a row, before EXCLUDE is applied.
@@ -304,7 +304,7 @@ func infiniteSign(t *types.T, d types.Datum) int {
 // interval is a timestamp.
 func (f *frame) sumConverter(t *types.T) (func(types.Datum) (types.Datum, error), error) {
 	if t.OID == f.sumType.OID ||
-		kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8) {
+		(kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8)) {
 		return func(d types.Datum) (types.Datum, error) { return d, nil }, nil
 	}
 	cast, ok := types.FindCast(t, f.sumType, types.ImplicitCast)

@@ -203,7 +203,7 @@ func (v *windowView) cut(from, to, keep, keepEnd int) {
 // computed from scratch.
 func (v *windowView) aggregate(i int) (types.Datum, error) {
 	v.setFrame(i)
-	if v.err != nil || v.state != nil && v.covered == v.runs {
+	if v.err != nil || (v.state != nil && v.covered == v.runs) {
 		return v.result, v.err
 	}
 	if err := budget.Check(v.window.rt.ctx); err != nil {
@@ -246,7 +246,7 @@ func (v *windowView) advanceStart(start int) bool {
 		return start == from
 	}
 	for row := from; row < start; row++ {
-		if counts, err := v.read(row); err != nil || counts && !remover.Remove(v.arguments) {
+		if counts, err := v.read(row); err != nil || (counts && !remover.Remove(v.arguments)) {
 			return false
 		}
 	}

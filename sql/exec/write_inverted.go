@@ -140,7 +140,8 @@ func (w *tableWriter) changeEntries(x *access.Index, old, row []types.Datum) err
 			}
 			if len(obsolete) > 0 && bytes.Equal(obsolete[0].Key, key) {
 				same := bytes.Equal(obsolete[0].Value, value)
-				if obsolete = obsolete[1:]; same {
+				obsolete = obsolete[1:]
+				if same {
 					return nil
 				}
 			}

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -96,7 +95,8 @@ func (b *builder) rowMovement(n *plan.Update) *rowMovement {
 	m := &rowMovement{check: b.partitionCheck(n.Table)}
 	if b.member != nil {
 		b.member.singly, m.router = true, b.member.router
-		if m.deletion = b.member.triggerSet(n.Table, catalog.OnDelete, catalog.OnUpdate, nil); m.deletion != nil {
+		m.deletion = b.member.triggerSet(n.Table, catalog.OnDelete, catalog.OnUpdate, nil)
+		if m.deletion != nil {
 			m.deletion.withoutKeys = true
 		}
 	}
@@ -122,7 +122,10 @@ func (u *update) leavePartition(ctx context.Context, b *vector.Batch) (bool, err
 			return true, err
 		}
 	}
-	if err := cmp.Or(u.unmodified.confirm(ctx, old), u.requireKeysOfRoot(ctx)); err != nil {
+	if err := u.unmodified.confirm(ctx, old); err != nil {
+		return true, err
+	}
+	if err := u.requireKeysOfRoot(ctx); err != nil {
 		return true, err
 	}
 	if err := u.writer.remove(ctx, u.old.stored(b.Columns, b.Row(0)), old, rowLeftPartition); err != nil {

@@ -58,7 +58,8 @@ func (r *recordedIndexes) findUnchanged(t *catalog.Table, old, row []types.Datum
 	r.unchanged = r.unchanged[:0]
 	for i := range r.indexes {
 		ix := &r.indexes[i]
-		if ix.unchanged = identicalIn(t, old, row, ix.inputs); ix.unchanged {
+		ix.unchanged = identicalIn(t, old, row, ix.inputs)
+		if ix.unchanged {
 			r.unchanged = append(r.unchanged, ix.computed...)
 		}
 	}

@@ -96,7 +96,8 @@ func (*feed) Open(context.Context) error { return nil }
 func (*feed) Close() error               { return nil }
 
 func (f *feed) Next(context.Context) (b *vector.Batch, _ error) {
-	if b, f.batch = f.batch, nil; b == nil && !f.ended {
+	b, f.batch = f.batch, nil
+	if b == nil && !f.ended {
 		return nil, errFeedEmpty
 	}
 	return b, nil
@@ -237,8 +238,11 @@ func (r *router) readBatch(ctx context.Context) (_ bool, err error) {
 		var id catalog.ID
 		if i := r.batch.Row(n); r.tableOID >= 0 {
 			id = catalog.ID(r.batch.Columns[r.tableOID].Ints[i])
-		} else if id, r.failure = r.route(ctx, r.row.read(r.batch.Columns, i)); r.failure != nil {
-			break
+		} else {
+			id, r.failure = r.route(ctx, r.row.read(r.batch.Columns, i))
+			if r.failure != nil {
+				break
+			}
 		}
 		r.targets = append(r.targets, id)
 	}
@@ -297,7 +301,8 @@ func (r *router) keyOf(ctx context.Context, id, parent catalog.ID) (k *partition
 
 // member returns the open operators for a member.
 func (r *router) member(ctx context.Context, id memberID) (m *writeMember, err error) {
-	if m = r.members[id]; m != nil && m.open {
+	m = r.members[id]
+	if m != nil && m.open {
 		r.alternated = r.alternated || m != r.opened[len(r.opened)-1]
 		return m, nil
 	}
@@ -347,7 +352,7 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 // finish makes the members send their pending writes. Statements whose keys are in the same order should not deadlock,
 // so the members follow the order of the input, or a fixed one if their keys are interleaved.
 func (r *router) finish(ctx context.Context) error {
-	if r.alternated || r.table.IsPartitioned() && r.table.Partitioning.Strategy == catalog.ByHash {
+	if r.alternated || (r.table.IsPartitioned() && r.table.Partitioning.Strategy == catalog.ByHash) {
 		slices.SortStableFunc(r.opened, func(a, b *writeMember) int { return cmp.Compare(a.id.table, b.id.table) })
 	}
 	for _, m := range r.opened {

@@ -2,7 +2,6 @@ package exec
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -127,8 +126,9 @@ func (b *builder) tableWriter(
 		return nil, err
 	}
 	w.modifies = modifies
-	b.rt.modifyingCTEs = b.rt.modifyingCTEs || modifies && b.depth > 0
-	if w.member = b.member; w.member != nil {
+	b.rt.modifyingCTEs = b.rt.modifyingCTEs || (modifies && b.depth > 0)
+	w.member = b.member
+	if w.member != nil {
 		w.member.writers = append(w.member.writers, w) // The router adds it to each execution that uses it.
 	} else {
 		b.rt.addWriter(w)
@@ -342,7 +342,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key, value []byte, row []types.Datum
 			return err
 		}
 	}
-	if !l.MustBeUnique(row) || w.overwrites && l == w.primary || faultinject.Broken(faultinject.UniqueChecked) {
+	if !l.MustBeUnique(row) || (w.overwrites && l == w.primary) || faultinject.Broken(faultinject.UniqueChecked) {
 		w.request(kvpb.Put, key, value)
 		return nil
 	}
@@ -357,7 +357,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key, value []byte, row []types.Datum
 // receivesNewEntries reports whether an index's state requires new entries to be written.
 func receivesNewEntries(ix *catalog.Index) bool {
 	return ix.State == catalog.Public ||
-		ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes)
+		(ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes))
 }
 
 // identifyWriter sets w.xmin to the ID of the current transaction.
@@ -643,7 +643,10 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	if len(w.batch.Requests) == 0 {
 		return nil
 	}
-	if err := cmp.Or(w.audit(), w.account.resize(int64(w.bytes))); err != nil {
+	if err := w.audit(); err != nil {
+		return err
+	}
+	if err := w.account.resize(int64(w.bytes)); err != nil {
 		return err
 	}
 	if w.expired != nil && len(w.checks) > 0 {
@@ -654,7 +657,7 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	w.batch.LockTimeout, w.batch.DeferredChecks = w.rt.env.LockTimeout, w.batch.DeferredChecks[:0]
 	for _, c := range w.checks {
 		// A generated row ID can repeat only after a clock has been set back, and a retry then draws another one.
-		if w.rt.deferredChecks || c.layout == w.primary && w.hasRowID() {
+		if w.rt.deferredChecks || (c.layout == w.primary && w.hasRowID()) {
 			w.batch.DeferredChecks = append(w.batch.DeferredChecks, c.request)
 		}
 	}

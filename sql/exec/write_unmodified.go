@@ -140,7 +140,8 @@ func (w *tableWriter) noteOwnRow(old []types.Datum) error {
 		return nil
 	}
 	key, err := w.primary.AppendKey(w.oldKey[:0], old)
-	if w.oldKey = key; err != nil {
+	w.oldKey = key
+	if err != nil {
 		return err
 	}
 	if rt.ownRows == nil {

@@ -122,7 +122,7 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 	if arbiters == nil {
 		arbiters = append(arbiters, &t.Primary)
 		for _, ix := range t.PublicIndexes() {
-			if ix.Unique || ix.Exclusion != nil && ix.Constraint && !c.InOrder {
+			if ix.Unique || (ix.Exclusion != nil && ix.Constraint && !c.InOrder) {
 				arbiters = append(arbiters, ix)
 			}
 		}
@@ -141,7 +141,8 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 			event = catalog.OnDelete
 		}
 		// Each nested statement invalidates the cache, so it must not hold a whole batch.
-		if u.onConflict = b.triggerSet(t, event, c.Assigned); u.onConflict.hasBefore() {
+		u.onConflict = b.triggerSet(t, event, c.Assigned)
+		if u.onConflict.hasBefore() {
 			i.Operator = b.pacedWrite(i.Operator, true)
 		}
 		u.update, err = b.conflictUpdate(n, i, s)
@@ -170,7 +171,8 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 	existing, wanted := tableSchema(t, c.Existing)
 	u := &conflictUpdate{existing: newVectors(existing.types()), final: make([]*vector.Vector, len(t.Columns)),
 		values: make([]types.Datum, len(wanted)), old: make([]types.Datum, len(t.Columns))}
-	if u.readsTID = wanted[len(wanted)-1] == catalog.TIDColumn; u.readsTID {
+	u.readsTID = wanted[len(wanted)-1] == catalog.TIDColumn
+	if u.readsTID {
 		wanted = wanted[:len(wanted)-1]
 	}
 	for _, id := range []catalog.ColumnID{catalog.XMaxColumn, catalog.TIDColumn} {
@@ -203,7 +205,8 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 		}
 	}
 	both := s.plus(existing)
-	if u.tableOID = s.find(c.TableOID[1]); u.tableOID >= 0 {
+	u.tableOID = s.find(c.TableOID[1])
+	if u.tableOID >= 0 {
 		both = append(both, column{c.TableOID[0], types.OIDType})
 	}
 	for _, check := range c.Visible {
@@ -291,7 +294,8 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 				return nil, err
 			}
 		}
-		if u.out.Length = len(u.out.Selection); u.out.Length > 0 && !u.conflict.InOrder {
+		u.out.Length = len(u.out.Selection)
+		if u.out.Length > 0 && !u.conflict.InOrder {
 			return &u.out, nil
 		}
 	}
@@ -584,7 +588,8 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	}
 	affected := int64(1)
 	if u.conflict.InOrder {
-		if affected = u.affectedByUpdate(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
+		affected = u.affectedByUpdate(old, u.reader.read(updated.Columns, int(at[0])))
+		if affected == 0 {
 			return false, nil
 		}
 	}

@@ -17,7 +17,8 @@ import (
 // any other error unchanged.
 func (u *upsert) tolerate(err error, row []types.Datum) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
-	if !ok || !u.conflict.SkipViolations || e.Code != pgerror.CheckViolation && e.Code != pgerror.ForeignKeyViolation {
+	isViolation := ok && (e.Code == pgerror.CheckViolation || e.Code == pgerror.ForeignKeyViolation)
+	if !isViolation || !u.conflict.SkipViolations {
 		return err
 	}
 	u.notInserted(row)

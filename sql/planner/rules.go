@@ -55,7 +55,8 @@ func (r *rewriter) expand(path []bind.RuleStep) error {
 		if err != nil {
 			return nil, err
 		}
-		if found = b.Rewriting(); found.Replaced {
+		found = b.Rewriting()
+		if found.Replaced {
 			logical.Plan.Root = &plan.Values{}
 			b.Finish(logical.Plan)
 			return logical.Plan, nil
@@ -103,7 +104,7 @@ func (r *rewriter) dependOn(p *plan.Plan) {
 // that is the same kind of statement; see "Rules and Command Status" in the PostgreSQL manual.
 func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting) {
 	w, steps := r.whole, r.whole.Rewritten
-	if len(path) == 0 || !r.original && found.Tag == w.Tag && path[len(path)-1].Instead() {
+	if len(path) == 0 || (!r.original && found.Tag == w.Tag && path[len(path)-1].Instead()) {
 		steps.Counted, r.original = len(steps.Steps), len(path) == 0
 	}
 	if len(p.Columns) > 0 && found.Tag != plan.TagSelect {

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"strconv"
 	"strings"
@@ -40,7 +39,10 @@ func (env *Env) createAggregate(ctx context.Context, h catalog.DefinitionHeader,
 	}
 	f.Aggregate = &catalog.Aggregate{Kind: 'n'}
 	d := &aggregateDefinition{Aggregate: f.Aggregate, env: env, options: options}
-	if err := cmp.Or(d.checkOptions(s), d.setParameters(ctx, f, s)); err != nil {
+	if err := d.checkOptions(s); err != nil {
+		return err
+	}
+	if err := d.setParameters(ctx, f, s); err != nil {
 		return err
 	}
 	if options.has("parallel") {
@@ -52,7 +54,8 @@ func (env *Env) createAggregate(ctx context.Context, h catalog.DefinitionHeader,
 	if err != nil {
 		return err
 	}
-	if f.Return = catalog.StoredTypeOf(result); options.has("mstype") {
+	f.Return = catalog.StoredTypeOf(result)
+	if options.has("mstype") {
 		d.Moving = &catalog.AggregateMode{}
 		if _, moving, err := d.setMode(ctx, d.Moving, "m"); err != nil {
 			return err
@@ -153,7 +156,7 @@ func (d *aggregateDefinition) setMode(
 	}
 	m.Transition = transition.OID
 	if !transition.CalledOnNull && m.Initial == nil && (len(args) < 2 || !types.PassesUnchanged(args[1], state) ||
-		state.IsPolymorphic() && state.OID != args[1].OID) {
+		(state.IsPolymorphic() && state.OID != args[1].OID)) {
 		return nil, nil, invalidDefinition("must not omit initial value when transition function is strict and " +
 			"transition type is not compatible with input type")
 	}
@@ -162,7 +165,8 @@ func (d *aggregateDefinition) setMode(
 		if err != nil {
 			return nil, nil, err
 		}
-		if m.Inverse = inverse.OID; inverse.CalledOnNull != transition.CalledOnNull {
+		m.Inverse = inverse.OID
+		if inverse.CalledOnNull != transition.CalledOnNull {
 			return nil, nil, invalidDefinition(
 				"strictness of aggregate's forward and inverse transition functions must match")
 		}
@@ -170,14 +174,16 @@ func (d *aggregateDefinition) setMode(
 	if !d.options.has(prefix + "finalfunc") {
 		return state, state, nil
 	}
-	if args = append([]*types.T{state}, d.args...); !m.FinalExtra {
+	args = append([]*types.T{state}, d.args...)
+	if !m.FinalExtra {
 		args = args[:1+d.Direct]
 	}
 	final, result, err := d.function(ctx, prefix+"finalfunc", args)
 	if err != nil {
 		return nil, nil, err
 	}
-	if m.Final = final.OID; m.FinalExtra && !final.CalledOnNull {
+	m.Final = final.OID
+	if m.FinalExtra && !final.CalledOnNull {
 		return nil, nil, invalidDefinition("final function with extra arguments must not be declared STRICT")
 	}
 	return state, result, nil
@@ -212,7 +218,8 @@ func (d *aggregateDefinition) setState(ctx context.Context, m *catalog.Aggregate
 		}
 	}
 	if initial := d.options[prefix+"initcond"]; initial.Type != nil {
-		if m.Initial = &initial.Value; !state.IsPseudo() {
+		m.Initial = &initial.Value
+		if !state.IsPseudo() {
 			err = d.env.checkLiteral(ctx, state, initial.Value)
 		}
 	}

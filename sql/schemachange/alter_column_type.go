@@ -206,7 +206,7 @@ func sameStored(from, to *types.T) bool {
 	case from.Collation != to.Collation:
 		return false
 	case text(from) && text(to):
-		return to.Typmod < 0 || from.Typmod >= 0 && from.Typmod <= to.Typmod
+		return to.Typmod < 0 || (from.Typmod >= 0 && from.Typmod <= to.Typmod)
 	case from.OID == to.OID && from.OID == types.Numeric.OID:
 		if to.Typmod < 0 {
 			return true
@@ -275,7 +275,10 @@ func (env *Env) refuseRetyping(ctx context.Context, holder catalog.Descriptor, c
 	if err != nil {
 		return err
 	}
-	return cmp.Or(env.requireNoValues(ctx, row, row), graph.Rely())
+	if err := env.requireNoValues(ctx, row, row); err != nil {
+		return err
+	}
+	return graph.Rely()
 }
 
 // retypeDefault casts a column's default or generation expression to its new type.
@@ -355,8 +358,8 @@ func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 func keysOnColumns(t *catalog.Table, columns ...catalog.ColumnID) []catalog.ForeignKey {
 	listed := func(id catalog.ColumnID) bool { return slices.Contains(columns, id) }
 	return slices.DeleteFunc(slices.Concat(t.ForeignKeys, t.ReferencedBy), func(f catalog.ForeignKey) bool {
-		return f.ToPartition || !(f.Table == t.ID && slices.ContainsFunc(f.Columns, listed) ||
-			f.ReferencedTable == t.ID && slices.ContainsFunc(f.ReferencedColumns, listed))
+		return f.ToPartition || !((f.Table == t.ID && slices.ContainsFunc(f.Columns, listed)) ||
+			(f.ReferencedTable == t.ID && slices.ContainsFunc(f.ReferencedColumns, listed)))
 	})
 }
 
@@ -379,7 +382,10 @@ func (a *alteration) validateRetypedKeys(ctx context.Context, stored *catalog.Ta
 			done[f.OID] = true
 			ends, err := env.objects.tables(ctx, f.Table, f.ReferencedTable)
 			if err == nil {
-				err = cmp.Or(comparableKey(&f, ends[0], ends[1]), env.catalog.Lock(ctx, ends[0], ends[1]))
+				err = comparableKey(&f, ends[0], ends[1])
+			}
+			if err == nil {
+				err = env.catalog.Lock(ctx, ends[0], ends[1])
 			}
 			if err == nil && a.retypedValues && !f.NotValid {
 				err = env.checkForeignKey(ctx, ends[0], false, ends[1], &f)

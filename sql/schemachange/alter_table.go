@@ -205,8 +205,16 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return env.alterHint(n, &c) })
 		default:
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n), n.CheckExpiry(),
-					checkColocatedPlacement(n))
+				if err := env.alterStorage(n, &c); err != nil {
+					return err
+				}
+				if err := checkPartitionedTable(n); err != nil {
+					return err
+				}
+				if err := n.CheckExpiry(); err != nil {
+					return err
+				}
+				return checkColocatedPlacement(n)
 			})
 		}
 		if err != nil {

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -13,10 +12,19 @@ import (
 
 // finishAlteration completes the change of the table, and adapts the users of its row type.
 func (a *alteration) finishAlteration(ctx context.Context) error {
-	if err := cmp.Or(checkPartitionedTable(a.table), checkStillMaintainable(a.table)); err != nil {
+	if err := checkPartitionedTable(a.table); err != nil {
 		return err
 	}
-	if err := cmp.Or(a.checkTTLColumnKept(), a.checkTenantKept(), a.applyParameters(ctx)); err != nil {
+	if err := checkStillMaintainable(a.table); err != nil {
+		return err
+	}
+	if err := a.checkTTLColumnKept(); err != nil {
+		return err
+	}
+	if err := a.checkTenantKept(); err != nil {
+		return err
+	}
+	if err := a.applyParameters(ctx); err != nil {
 		return err
 	}
 	a.moveToTenant()
@@ -28,8 +36,8 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	change := fieldChange{old: a.old, changed: a.table, fillsNew: a.addsDefault}
 	for _, c := range a.table.VisibleColumns() {
 		added := a.old.Column(c.ID) == nil
-		change.fillsNew = change.fillsNew || added &&
-			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID }))
+		change.fillsNew = change.fillsNew || (added &&
+			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID })))
 	}
 	if err := a.env.changeFields(ctx, change, func() error { return a.store(ctx) }); err != nil || !a.rewrite {
 		return err

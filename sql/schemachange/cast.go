@@ -50,7 +50,8 @@ func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
 			return err
 		}
 		role := [...]string{"source", "target"}[i]
-		if ends[i] = t; t.IsPseudo() {
+		ends[i] = t
+		if t.IsPseudo() {
 			return pgerror.Newf(pgerror.WrongObjectType, "%s data type %s is a pseudo-type", role, writtenType(n))
 		}
 		if t.Domain != 0 && (i == 0 || ends[0].Domain == 0) {
@@ -103,7 +104,7 @@ func (env *Env) requireOwnerOfCast(ctx context.Context, o object) error {
 			t = t.Elem
 		}
 		if id := catalog.ID(t.DeclaredOID()); id >= catalog.FirstUserID {
-			if d, err := env.catalog.RelationByID(ctx, id); err != nil || d != nil && env.auth.rights.Owns(d) {
+			if d, err := env.catalog.RelationByID(ctx, id); err != nil || (d != nil && env.auth.rights.Owns(d)) {
 				return err
 			}
 		}
@@ -173,7 +174,7 @@ func (env *Env) hasAssignmentCast(ctx context.Context, from, to *types.T) (bool,
 	casts, err := catalog.DefinitionsNamed[*catalog.Cast](ctx, env.catalog, catalog.Name{Object: catalog.CastName})
 	return slices.ContainsFunc(casts, func(f *catalog.Cast) bool {
 		source, target := f.Source.OID, f.Target.OID
-		return f.Context <= types.AssignmentCast && (source == from.OID && target == to.OID ||
-			from.Elem != nil && to.Elem != nil && source == from.Elem.OID && target == to.Elem.OID)
+		return f.Context <= types.AssignmentCast && ((source == from.OID && target == to.OID) ||
+			(from.Elem != nil && to.Elem != nil && source == from.Elem.OID && target == to.Elem.OID))
 	}), err
 }

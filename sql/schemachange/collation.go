@@ -41,7 +41,8 @@ func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader,
 		return err
 	} else if old != nil {
 		message := fmt.Sprintf("collation %q already exists", f.Name)
-		if d.Provider == 'c' && d.Locale != "C" && d.Locale != "POSIX" || !options.has("from") && d.Provider == 'c' {
+		fitsAnyEncoding := options.has("from") && (d.Locale == "C" || d.Locale == "POSIX")
+		if d.Provider == 'c' && !fitsAnyEncoding {
 			message = fmt.Sprintf(`collation %q for encoding "UTF8" already exists`, f.Name)
 		}
 		if !s.IfNotExists {

@@ -363,7 +363,7 @@ func isNullLiteral(e parser.Expression) bool {
 // conversion, to a domain or to the column's length or precision.
 func keepsNullDefault(column *catalog.Column) bool {
 	t := column.Type
-	return column.Dialect == nil && (t.Domain != 0 || t.Typmod != -1 && t.OID != types.IntervalOID)
+	return column.Dialect == nil && (t.Domain != 0 || (t.Typmod != -1 && t.OID != types.IntervalOID))
 }
 
 // bounds returns the smallest and largest value of an integer type.

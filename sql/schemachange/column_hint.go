@@ -60,7 +60,8 @@ func setStorageMode(column *catalog.Column, name string) error {
 
 // setCompression records a compression method. An empty name stands for the default.
 func (env *Env) setCompression(column *catalog.Column, name string) error {
-	if column.Compression = compressionMethods[name]; name == "" || name == "default" {
+	column.Compression = compressionMethods[name]
+	if name == "" || name == "default" {
 		return nil
 	}
 	switch {
@@ -79,11 +80,14 @@ func (env *Env) declareHints(column *catalog.Column, d *parser.ColumnDefinition)
 	if d.Compression != "" {
 		err = env.setCompression(&declared, d.Compression)
 	}
-	if d.Storage != "" {
-		err = cmp.Or(err, setStorageMode(&declared, d.Storage))
+	if err == nil && d.Storage != "" {
+		err = setStorageMode(&declared, d.Storage)
 	}
 	column.Storage = declared.Storage
-	return cmp.Or(err, mergeHints("column", column, &declared))
+	if err != nil {
+		return err
+	}
+	return mergeHints("column", column, &declared)
 }
 
 // mergeHints gives a column the compression method of another definition, and fails if their hints conflict.

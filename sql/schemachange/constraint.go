@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -38,7 +37,10 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 			return env.report.at(err, k.Position)
 		}
 		parameters, err := setIndexParameters(nil, k.IndexOptions, catalog.BTree)
-		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err = checkTablespace(k.IndexTablespace); err != nil {
 			return err
 		}
 		c.keys = append(c.keys, &keySpec{
@@ -85,7 +87,8 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	var err error
 	if p.copied != nil {
 		check.Name, check.Comment, check.SourceExpr = p.copied.Name, p.copied.Comment, p.copied.SourceExpr
-		if check.NoInherit = p.copied.NoInherit; p.inherited {
+		check.NoInherit = p.copied.NoInherit
+		if p.inherited {
 			check.Inherited, check.NotValid = p.copied.Inherited, p.copied.NotValid && !c.isNew
 		}
 		b, err = env.binder.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
@@ -252,7 +255,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	env, name := c.env, *k.References
 	if name.Name == c.table.Name && (name.Schema == "" || name.Schema == c.schema.Name) {
 		if r, err := env.catalog.Relation(ctx, nameOf(name)); err == nil &&
-			(r == nil && c.isNew || r != nil && r.Head().ID == c.table.ID) {
+			((r == nil && c.isNew) || (r != nil && r.Head().ID == c.table.ID)) {
 			return c.table, nil
 		}
 	}

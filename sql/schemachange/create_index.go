@@ -102,7 +102,8 @@ func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.I
 		if err != nil {
 			return err
 		}
-		if b.ingest = !few; b.ingest {
+		b.ingest = !few
+		if b.ingest {
 			ids, keep, err := env.cleanup.loadedIndexes(ctx, t, 1)
 			if err != nil {
 				return err
@@ -192,10 +193,12 @@ func (c *tableChange) defineIndex(
 				return ix, nil, err
 			}
 		}
-		if names = append(names, unusedName(names, name)); column.Computed != "" {
+		names = append(names, unusedName(names, name))
+		if column.Computed != "" {
 			key.Name = names[i]
 		}
-		if ix.Columns = append(ix.Columns, key); s.Exclusion != nil {
+		ix.Columns = append(ix.Columns, key)
+		if s.Exclusion != nil {
 			operator, err := c.env.exclusionOperator(ctx, m, key.Class, column.Type, s.Exclusion[i])
 			if err != nil {
 				return ix, nil, err
@@ -203,7 +206,8 @@ func (c *tableChange) defineIndex(
 			ix.Exclusion = append(ix.Exclusion, operator)
 		}
 	}
-	if ix.Shards = shardsIn(ix.Parameters); ix.Shards > 0 && !ix.IsOrdered() {
+	ix.Shards = shardsIn(ix.Parameters)
+	if ix.Shards > 0 && !ix.IsOrdered() {
 		return ix, nil, pgerror.Unsupported("a hash-sharded exclusion constraint")
 	}
 	ix.Stored, err = c.includedColumns(s.Including)
@@ -226,7 +230,8 @@ func (c *tableChange) indexKey(
 	if err := c.env.setOperatorClass(ctx, m, &key, column.Type, &e); err != nil {
 		return key, "", err
 	}
-	if name = column.Name; column.Computed != "" {
+	name = column.Name
+	if column.Computed != "" {
 		name, key.Recollated = bind.IndexExpressionName(e.Expression), isColumn
 	} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
 		key.Collation = t.Collation.String()
@@ -257,7 +262,7 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", e.Column)
 		}
 		if t, err := c.env.collated(ctx, column.Type, e.Collation); err != nil ||
-			t.Collation == column.Type.Collation || t.CollatesLike(column.Type) && !t.Collation.IsUserDefined() {
+			t.Collation == column.Type.Collation || (t.CollatesLike(column.Type) && !t.Collation.IsUserDefined()) {
 			return column, err
 		}
 		e.Expression = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{e.Column}}

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -63,7 +62,13 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	}
 	s = new(*s)
 	dumped := takeDialectParameter(&s.Options)
-	if err := cmp.Or(c.setServer(ctx, s), c.setStorage(s), c.startFrom(ctx, s)); err != nil {
+	if err := c.setServer(ctx, s); err != nil {
+		return "", err
+	}
+	if err := c.setStorage(s); err != nil {
+		return "", err
+	}
+	if err := c.startFrom(ctx, s); err != nil {
 		return "", err
 	}
 	likes := s.Like
@@ -92,7 +97,10 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 
 // complete finishes and stores a new table that has all its columns. dumped is the result of takeDialectParameter.
 func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable, dumped *parser.Option) error {
-	if err := cmp.Or(c.applyInherited(), c.setPartitionKey(ctx, s)); err != nil {
+	if err := c.applyInherited(); err != nil {
+		return err
+	}
+	if err := c.setPartitionKey(ctx, s); err != nil {
 		return err
 	}
 	// The sequences are stored first, because the defaults of other columns may name them.
@@ -350,7 +358,8 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 	}
 	ix.SetShownParameters(k.parameters)
 	ix.Comment, ix.ConstraintComment = k.comment, k.constraintComment
-	if ix.Shards = shardsIn(ix.Parameters); k.primary && !k.deferrable {
+	ix.Shards = shardsIn(ix.Parameters)
+	if k.primary && !k.deferrable {
 		ix.Encoding = catalog.PrimaryEncoding
 	}
 	for i, name := range k.columns {

@@ -123,7 +123,8 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	if l.Options&includeConstraints != 0 {
 		for i := range source.Checks {
 			check := source.Checks[i]
-			if check.Expr = check.Expr.For(c.table, source); l.Options&includeComments == 0 {
+			check.Expr = check.Expr.For(c.table, source)
+			if l.Options&includeComments == 0 {
 				check.Comment = ""
 			}
 			c.checks = append(c.checks, pendingCheck{copied: &check})

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -27,7 +26,10 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	if err := checkTriggerRelation(r, &g); err != nil {
 		return err
 	}
-	if err := cmp.Or(env.auth.rights.Require(r, catalog.MayTrigger), checkTriggerForm(s, &g)); err != nil {
+	if err := env.auth.rights.Require(r, catalog.MayTrigger); err != nil {
+		return err
+	}
+	if err := checkTriggerForm(s, &g); err != nil {
 		return err
 	}
 	if r, err = env.objects.lockForTriggers(ctx, lock.ShareRowExclusive, r); err != nil {
@@ -242,7 +244,10 @@ func (env *Env) triggerFunction(ctx context.Context, name parser.TableName, want
 	}
 	for _, f := range functions {
 		if len(f.Inputs()) == 0 {
-			return f.ID, cmp.Or(env.auth.rights.Require(f, catalog.MayExecute), returns(f.Return.OID))
+			if err := env.auth.rights.Require(f, catalog.MayExecute); err != nil {
+				return f.ID, err
+			}
+			return f.ID, returns(f.Return.OID)
 		}
 	}
 	return 0, catalog.UndefinedFunction(display(name) + "()")

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -67,7 +66,8 @@ func (env *Env) setDatabaseOption(
 	}
 	switch o.Name {
 	case "connection_limit":
-		if d.ConnLimit = nil; !o.HasValue {
+		d.ConnLimit = nil
+		if !o.HasValue {
 			return nil
 		}
 		limit, err := env.connectionLimit(o)
@@ -80,8 +80,10 @@ func (env *Env) setDatabaseOption(
 			return nil
 		}
 		// Relations need no such privilege, because they are in the default tablespace of their database.
-		return cmp.Or(env.catalog.RequireSystemObject(ctx, env.auth.rights, catalog.TablespaceKind, o.Value),
-			checkTablespace(o.Value))
+		if err := env.catalog.RequireSystemObject(ctx, env.auth.rights, catalog.TablespaceKind, o.Value); err != nil {
+			return err
+		}
+		return checkTablespace(o.Value)
 	case "is_template", "allow_connections":
 		on, err := o.Boolean()
 		if err != nil {

@@ -49,8 +49,13 @@ func (env *Env) databaseLocale(
 		}
 		l.Name = name
 	}
+	if err := checkLibcLocale("LC_COLLATE", l.Collate); err != nil {
+		return l, err
+	}
+	if err := checkLibcLocale("LC_CTYPE", l.CType); err != nil {
+		return l, err
+	}
 	_, err := l.Collation()
-	err = cmp.Or(checkLibcLocale("LC_COLLATE", l.Collate), checkLibcLocale("LC_CTYPE", l.CType), err)
 	if err != nil || l == template.Locale { // A copy keeps the template's order, which the copied indexes have.
 		return l, err
 	}

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -85,7 +84,10 @@ func (env *Env) moveDefinition(ctx context.Context, d catalog.Definition, name s
 	d = catalog.Clone(d)
 	catalog.SetName(d, name, schema)
 	other, err := definitionLike(ctx, env, d)
-	if err := cmp.Or(err, env.requireNoMemberLike(ctx, d)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := env.requireNoMemberLike(ctx, d); err != nil {
 		return err
 	}
 	if f, ok := other.(*catalog.Function); ok {
@@ -177,7 +179,8 @@ func (env *Env) functionsNamed(ctx context.Context, name parser.TableName) (all 
 	for i := 0; i < len(found) && err == nil; i++ {
 		var o *types.Overload
 		if o, err = found[i].Overload(); err == nil && found[i].Form != catalog.ProcedureForm {
-			if o.PathPosition = 1; catalog.IsVisible(ctx, env.catalog, found[i]) {
+			o.PathPosition = 1
+			if catalog.IsVisible(ctx, env.catalog, found[i]) {
 				o.PathPosition = -1
 			}
 			all = append(all, o)
@@ -241,6 +244,6 @@ func (env *Env) builtInsNamed(
 		found = append(found, own...)
 	}
 	return slices.DeleteFunc(found, func(o *types.Overload) bool {
-		return o.OID == 0 || n.Parameters != nil && !slices.EqualFunc(o.Args, inputs, sameDeclaredType)
+		return o.OID == 0 || (n.Parameters != nil && !slices.EqualFunc(o.Args, inputs, sameDeclaredType))
 	}), err
 }

@@ -345,7 +345,8 @@ func setDialectDefault(column *catalog.Column, d *parser.ColumnDefinition) {
 		return
 	}
 	changed := *column.Dialect
-	if changed.Default = ""; d != nil {
+	changed.Default = ""
+	if d != nil {
 		changed.Default = d.Declared.Default
 	}
 	column.Dialect = &changed

@@ -26,7 +26,7 @@ func (env *Env) skipsIndex(t *catalog.Table, s *parser.CreateIndex) (bool, error
 	case s.IfNotCovered && slices.ContainsFunc(t.Keys(), serves):
 		return true, nil
 	case s.IfNotCovered || s.Name == "" ||
-		t.KeyNamed(s.Name) == nil && !strings.EqualFold(s.Name, catalog.PrimaryKeyName):
+		(t.KeyNamed(s.Name) == nil && !strings.EqualFold(s.Name, catalog.PrimaryKeyName)):
 		return false, nil
 	case s.IfNotExists:
 		env.report.notice(pgerror.DuplicateTable, "key %q already exists, skipping", s.Name)
@@ -76,7 +76,7 @@ func (a *alteration) renameKey(c *parser.AlterCommand) error {
 		return pgerror.Newf(pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
 			c.Name, a.table.Name)
 	}
-	if other := a.table.KeyNamed(c.NewName); other != nil && other != ix ||
+	if other := a.table.KeyNamed(c.NewName); (other != nil && other != ix) ||
 		strings.EqualFold(c.NewName, catalog.PrimaryKeyName) {
 		return duplicateKeyName(c.NewName)
 	}

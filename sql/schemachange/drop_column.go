@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -25,7 +24,10 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	}
 	id := column.ID
 	if c.NarrowIndexes {
-		if err := cmp.Or(env.orphanViews(ctx, catalog.ColumnAddress(t.ID, id)), a.shrinkIndexes(ctx, id)); err != nil {
+		if err := env.orphanViews(ctx, catalog.ColumnAddress(t.ID, id)); err != nil {
+			return err
+		}
+		if err := a.shrinkIndexes(ctx, id); err != nil {
 			return err
 		}
 	}

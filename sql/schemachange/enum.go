@@ -81,7 +81,8 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	}
 	place := len(n.Labels)
 	if s.Neighbor != nil {
-		if place = at(*s.Neighbor); place < 0 {
+		place = at(*s.Neighbor)
+		if place < 0 {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "%q is not an existing enum label", *s.Neighbor)
 		}
 		if s.After {

@@ -15,7 +15,8 @@ func ExecuteWithEvents(ctx context.Context, env *Env, statement parser.Node) (st
 	if database == nil || len(database.EventTriggers) == 0 {
 		return Execute(ctx, env, statement)
 	}
-	if env.eventTag = eventTag(statement); env.eventTag == "" {
+	env.eventTag = eventTag(statement)
+	if env.eventTag == "" {
 		return Execute(ctx, env, statement)
 	}
 	statement = env.shareTransaction(statement)

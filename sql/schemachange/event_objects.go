@@ -137,7 +137,7 @@ func (c *objectChanges) commands(statement parser.Node, tag string) (rows [][]ty
 		return nil
 	}
 	main := c.find(subjectsOf(statement))
-	creates := tag == "CREATE TABLE" || main == nil && strings.HasPrefix(tag, "CREATE ")
+	creates := tag == "CREATE TABLE" || (main == nil && strings.HasPrefix(tag, "CREATE "))
 	var last [][]types.Datum
 	for i := range c.after {
 		o := &c.after[i]
@@ -227,12 +227,13 @@ func (c *objectChanges) dropped(statement parser.Node) (rows [][]types.Datum) {
 	for i := range c.before {
 		o := &c.before[i]
 		withOwner := o.Owner != 0 && c.After(o.Owner) == nil
-		if c.exists[o.Address] != nil || o.Column != 0 && withOwner {
+		if c.exists[o.Address] != nil || (o.Column != 0 && withOwner) {
 			continue
 		}
-		original := dropsOwned && o.Owner == 0 || slices.ContainsFunc(subjects, func(s subject) bool { return s.is(o) })
+		isSubject := func(s subject) bool { return s.is(o) }
+		original := (dropsOwned && o.Owner == 0) || slices.ContainsFunc(subjects, isSubject)
 		// A part of a table goes automatically with the column or the constraint that ALTER TABLE drops.
-		automatic := withOwner || alters && o.Owner != 0 && c.Before(o.Owner).Head().Name == subjects[0].name.Name
+		automatic := withOwner || (alters && o.Owner != 0 && c.Before(o.Owner).Head().Name == subjects[0].name.Name)
 		normal := !automatic || o.UsesOwner || c.ruleUsesDropped(o)
 		row := append(addressOf(o), types.Bool(original), types.Bool(!original && normal),
 			types.Bool(o.Temporary), types.String(o.Type), systemtable.TextOrNull(o.Schema),

@@ -61,7 +61,8 @@ func eventTag(statement parser.Node) string {
 	case *parser.Comment:
 		kind = s.Kind
 	case *parser.Grant:
-		if tag, kind = "GRANT", s.Kind; s.Revoke {
+		tag, kind = "GRANT", s.Kind
+		if s.Revoke {
 			tag = "REVOKE"
 		}
 	case *parser.CreateView:
@@ -69,7 +70,8 @@ func eventTag(statement parser.Node) string {
 			tag = "CREATE MATERIALIZED VIEW"
 		}
 	case *parser.CreateTable:
-		if tag = createTableTag(s); s.SelectInto {
+		tag = createTableTag(s)
+		if s.SelectInto {
 			tag = "SELECT INTO"
 		}
 	}

@@ -62,8 +62,11 @@ func (env *Env) lockPackage(
 	ctx context.Context, name string, options map[string]string,
 ) (_ *extension.Package, version string, _ error) {
 	p, err := env.catalog.Package(ctx, name, kvpb.LockShare)
-	if err != nil || p == nil {
-		return nil, "", cmp.Or(err, catalog.UnavailableExtension(name))
+	if err != nil {
+		return nil, "", err
+	}
+	if p == nil {
+		return nil, "", catalog.UnavailableExtension(name)
 	}
 	version, given := options["new_version"]
 	if !given {

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -37,7 +36,10 @@ func (env *Env) linkToExtension(ctx context.Context, s *parser.LinkToExtension) 
 	if t, ok := o.holder.(*catalog.Type); ok && err == nil && t.Form == catalog.MultirangeForm {
 		return pgerror.Unsupported("ALTER EXTENSION for a multirange type without its range type")
 	}
-	if err := cmp.Or(err, refuseRowType(o.holder)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := refuseRowType(o.holder); err != nil {
 		return err
 	}
 	extension, err := env.find(ctx, simpleName(parser.ObjectExtension, s.Extension))
@@ -103,7 +105,10 @@ func (env *Env) changeMembership(ctx context.Context, o object, f *catalog.Exten
 	}
 	multirange, err := env.catalog.RelationByID(ctx, t.Range.MultirangeID)
 	if multirange == nil {
-		return cmp.Or(err, env.catalog.StaleDescriptorError(t.ID))
+		if err != nil {
+			return err
+		}
+		return env.catalog.StaleDescriptorError(t.ID)
 	}
 	return env.changeMembership(ctx, objectOf(multirange), f, remove)
 }

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -33,7 +32,10 @@ func (env *Env) moveMembers(ctx context.Context, f *catalog.Extension, schema *c
 func (env *Env) moveMember(ctx context.Context, id catalog.ID, schema *catalog.Schema) error {
 	member, err := env.catalog.RelationByID(ctx, id)
 	if member == nil {
-		return cmp.Or(err, env.catalog.StaleDescriptorError(id))
+		if err != nil {
+			return err
+		}
+		return env.catalog.StaleDescriptorError(id)
 	}
 	if err := env.auth.requireOwner(member); err != nil { // Those of a trusted extension belong to a superuser.
 		return err
@@ -107,7 +109,7 @@ func (env *Env) requireNoMemberLike(ctx context.Context, d catalog.Relation) err
 
 // checkExtensionSchema returns an error if the members of an extension cannot be created in a schema or moved there.
 func (env *Env) checkExtensionSchema(ctx context.Context, name string, schema *catalog.Schema, moving bool) error {
-	if schema.IsTemporary() || schema.Virtual && schema.ID != catalog.PgCatalogSchemaID {
+	if schema.IsTemporary() || (schema.Virtual && schema.ID != catalog.PgCatalogSchemaID) {
 		return pgerror.Unsupported("an extension in the schema " + schema.Name)
 	}
 	e := types.ExtensionNamed(name)
@@ -145,7 +147,7 @@ func (env *Env) warnOfFixedPrivileges(s *parser.Grant, e *types.Extension) {
 // warnOfMembersIn calls warnOfFixedPrivileges for each extension whose functions REVOKE ON ALL FUNCTIONS IN SCHEMA
 // should hide from PUBLIC. Any other such statement changes nobody's ability to call them.
 func (env *Env) warnOfMembersIn(ctx context.Context, s *parser.Grant, schema string) error {
-	if !s.Revoke || s.Kind != parser.ObjectFunction && s.Kind != parser.ObjectRoutine {
+	if !s.Revoke || (s.Kind != parser.ObjectFunction && s.Kind != parser.ObjectRoutine) {
 		return nil
 	}
 	grantees, err := env.auth.grantees(ctx, s)
@@ -170,8 +172,12 @@ func (env *Env) alterMemberVolatility(ctx context.Context, o object, s parser.Ro
 	}
 	declared, wanted := member.Volatility, s.Options[0].Value[0]
 	f, err := catalog.ExtensionNamed(ctx, env.catalog, member.OID.Extension().Name)
-	if f == nil || f.Version == 0 || wanted != declared && (declared != 's' || wanted != 'i') {
-		return cmp.Or(err, o.refuseBuiltIn())
+	if err != nil {
+		return err
+	}
+	allowed := wanted == declared || (declared == 's' && wanted == 'i')
+	if f == nil || f.Version == 0 || !allowed {
+		return o.refuseBuiltIn()
 	}
 	f = catalog.Clone(f)
 	f.Immutable = slices.DeleteFunc(slices.Clone(f.Immutable), func(oid uint32) bool { return oid == uint32(o.ID) })

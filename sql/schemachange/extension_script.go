@@ -183,7 +183,10 @@ func (env *Env) skipRelation(ctx context.Context, schema *catalog.Schema, name s
 	o, err := env.lookUp(ctx,
 		parser.ObjectName{Kind: parser.ObjectTable, Name: parser.TableName{Schema: schema.Name, Name: name}})
 	if o.holder == nil {
-		return cmp.Or(err, o.refuseBuiltIn())
+		if err != nil {
+			return err
+		}
+		return o.refuseBuiltIn()
 	}
 	return env.checkSkipped(ctx, o.holder)
 }

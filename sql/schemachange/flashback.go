@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -240,7 +239,10 @@ func (f *flashback) lock(ctx context.Context, held map[catalog.ID]lock.Mode) (mo
 	if !more {
 		return false, nil
 	}
-	if err := cmp.Or(f.Progress("locking the tables"), f.env.catalog.LockDropped(ctx, dropped)); err != nil {
+	if err := f.Progress("locking the tables"); err != nil {
+		return false, err
+	}
+	if err := f.env.catalog.LockDropped(ctx, dropped); err != nil {
 		return false, err
 	}
 	for _, mode := range slices.Backward(slices.Sorted(maps.Keys(wanted))) {

@@ -24,7 +24,13 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 		err = f.checkViewAccess(d, now.(*catalog.View))
 	case *catalog.Table:
 		now := now.(*catalog.Table)
-		err = cmp.Or(f.regainPolicies(ctx, d, now), f.checkPolicies(d, now), f.omitRevoked(ctx, d, now))
+		err = f.regainPolicies(ctx, d, now)
+		if err == nil {
+			err = f.checkPolicies(d, now)
+		}
+		if err == nil {
+			err = f.omitRevoked(ctx, d, now)
+		}
 	}
 	copyAccess(d, now)
 	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
@@ -157,9 +163,9 @@ func (f *flashback) checkPolicies(past, result *catalog.Table) error {
 				return p.Restrictive == restrictive && !reflect.DeepEqual(than.PolicyNamed(p.Name), &p)
 			})
 		}
-		return !other.RowSecurity || !hasOwn(result, other, false) && !hasOwn(other, result, true)
+		return !other.RowSecurity || (!hasOwn(result, other, false) && !hasOwn(other, result, true))
 	}
-	if isAsStrict(catalog.Clone(f.present.table(result.ID))) || isAsStrict(past) && f.isNoMoreExposed(past, result) {
+	if isAsStrict(catalog.Clone(f.present.table(result.ID))) || (isAsStrict(past) && f.isNoMoreExposed(past, result)) {
 		return nil
 	}
 	return errReveals(result)

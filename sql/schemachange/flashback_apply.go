@@ -2,7 +2,6 @@ package schemachange
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"slices"
 
@@ -112,7 +111,10 @@ func (f *flashback) restoreTable(ctx context.Context, t *catalog.Table, replaced
 			replaced.addLargeValues(t.ID, now.Primary.ID)
 		}
 	}
-	if err := cmp.Or(f.Progress("restoring "+catalog.Describe(t)), env.copySplits(ctx, t, moved)); err != nil {
+	if err := f.Progress("restoring " + catalog.Describe(t)); err != nil {
+		return err
+	}
+	if err := env.copySplits(ctx, t, moved); err != nil {
 		return err
 	}
 	if f.isComputed(t) {
@@ -218,7 +220,10 @@ func (f *flashback) restoreLargeObjects(ctx context.Context) error {
 		if d.past != nil && bytes.HasPrefix(d.key, rowPrefix(t)) {
 			d.past, err = catalog.MapLargeObjectRoles(d.past, existing)
 		}
-		return cmp.Or(err, w.add(d.key, d.past))
+		if err != nil {
+			return err
+		}
+		return w.add(d.key, d.past)
 	}); err != nil {
 		return err
 	}
@@ -288,7 +293,10 @@ func (f *flashback) refreshViews(ctx context.Context, ids []catalog.ID) error {
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(f.Progress("refreshing "+catalog.Describe(view)), f.env.rebuildView(ctx, view)); err != nil {
+		if err := f.Progress("refreshing " + catalog.Describe(view)); err != nil {
+			return err
+		}
+		if err := f.env.rebuildView(ctx, view); err != nil {
 			return err
 		}
 	}

@@ -41,7 +41,10 @@ func (f *flashback) checkConstraints(ctx context.Context) error {
 	}
 	for _, t := range catalog.Only[*catalog.Table](f.target.contents) {
 		if err == nil && (f.scope[t.ID] || f.isWhole()) {
-			err = cmp.Or(f.checkDomains(ctx, t), f.checkPublished(ctx, t))
+			err = f.checkDomains(ctx, t)
+			if err == nil {
+				err = f.checkPublished(ctx, t)
+			}
 		}
 	}
 	return err
@@ -62,7 +65,7 @@ func (f *flashback) eachTargetRow(
 ) error {
 	expiry := t.Expiry()
 	s, err := f.env.newRowScanner(t, func(id catalog.ColumnID) bool {
-		return columns == nil || slices.Contains(columns, id) || expiry != nil && expiry.Column == id
+		return columns == nil || slices.Contains(columns, id) || (expiry != nil && expiry.Column == id)
 	})
 	if err != nil {
 		return err
@@ -75,7 +78,10 @@ func (f *flashback) eachTargetRow(
 		for len(pairs) > 0 {
 			rows, err := s.decodeAll(pairs[:s.decoder.Fit(pairs)])
 			pairs = pairs[len(rows):]
-			if err = cmp.Or(err, visit(slices.DeleteFunc(rows, isExpired))); err != nil {
+			if err != nil {
+				return err
+			}
+			if err = visit(slices.DeleteFunc(rows, isExpired)); err != nil {
 				return err
 			}
 		}
@@ -144,7 +150,7 @@ func (f *flashback) removesReferencedKeys(ctx context.Context, k *catalog.Foreig
 func (f *flashback) checkKey(ctx context.Context, k *catalog.ForeignKey) (err error) {
 	t, source := f.target.table(k.Table), f.sourceOf(k.Table)
 	own := keyWithOID(source.table(t.ID).ForeignKeys, k.OID)
-	if t.IsPartitioned() || k.NotValid && own == nil {
+	if t.IsPartitioned() || (k.NotValid && own == nil) {
 		return nil
 	}
 	now, all := keyWithOID(cmp.Or(f.present.table(t.ID), &catalog.Table{}).ForeignKeys, k.OID), true
@@ -154,7 +160,10 @@ func (f *flashback) checkKey(ctx context.Context, k *catalog.ForeignKey) (err er
 		}
 	}
 	match, err := f.seeing(&f.target).keyChecker(t, f.target.table(k.ReferencedTable), k)
-	if err = cmp.Or(err, f.Progress("checking foreign key "+k.Name)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err = f.Progress("checking foreign key " + k.Name); err != nil {
 		return err
 	}
 	inTarget, inSource := f.lookUpIn(f.sourceOf), f.lookUpIn(func(catalog.ID) *schemaVersion { return source })

@@ -42,7 +42,10 @@ func (f *flashback) authorize(ctx context.Context) error {
 			if d == nil {
 				continue
 			}
-			if err := cmp.Or(auth.requireOwner(d), f.requireOnSchema(d, catalog.MayUse)); err != nil {
+			if err := auth.requireOwner(d); err != nil {
+				return err
+			}
+			if err := f.requireOnSchema(d, catalog.MayUse); err != nil {
 				return err
 			}
 		}
@@ -72,7 +75,10 @@ func (f *flashback) authorizeReturn(ctx context.Context, id catalog.ID) error {
 
 // require checks a privilege on the present version of an object or, if it has been dropped, on the restored one.
 func (f *flashback) require(id catalog.ID, privilege catalog.Privileges) error {
-	d := cmp.Or(f.present.Get(id), f.get(id))
+	d := f.present.Get(id)
+	if d == nil {
+		d = f.get(id)
+	}
 	if d == nil { // It is built in.
 		return nil
 	}
@@ -106,7 +112,10 @@ func (f *flashback) authorizeDefinition(ctx context.Context, now, d catalog.Desc
 			return err
 		}
 	}
-	if err := cmp.Or(f.requireOnSchema(d, catalog.MayCreate), f.authorizeUses(now, d)); err != nil {
+	if err := f.requireOnSchema(d, catalog.MayCreate); err != nil {
+		return err
+	}
+	if err := f.authorizeUses(now, d); err != nil {
 		return err
 	}
 	switch d := d.(type) {
@@ -138,7 +147,7 @@ func (f *flashback) authorizeUses(now, d catalog.Descriptor) (err error) {
 	for _, e := range catalog.DependenciesOf(d, f.target.Get) {
 		used, key := f.target.graph.Holder(e.On), keyAt(d, e.Object)
 		switch {
-		case had[e] || used == nil || used.Head().ID == d.Head().ID || key != nil && key.ToPartition:
+		case had[e] || used == nil || used.Head().ID == d.Head().ID || (key != nil && key.ToPartition):
 			continue
 		case key != nil && e.On.IsColumn():
 			err = f.env.auth.rights.RequireColumns(cmp.Or(f.present.Get(e.On.ID), used), catalog.MayReference,
@@ -148,7 +157,10 @@ func (f *flashback) authorizeUses(now, d catalog.Descriptor) (err error) {
 		case used.Kind() == catalog.TypeKind || used.Kind() == catalog.ServerKind:
 			err = f.require(used.Head().ID, catalog.MayUse)
 		}
-		if err = cmp.Or(err, f.requireOnSchema(used, catalog.MayUse)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err = f.requireOnSchema(used, catalog.MayUse); err != nil {
 			return err
 		}
 	}

@@ -36,7 +36,7 @@ func (f *flashback) copiedIndexes(t *catalog.Table) []*catalog.Index {
 	for _, c := range t.StoredColumns() {
 		other := now.Column(c.ID)
 		if other == nil || other.StoredType != c.StoredType || !bytes.Equal(other.Missing, c.Missing) ||
-			f.isWhole() && catalog.LosesLabels(other.Type, c.Type) {
+			(f.isWhole() && catalog.LosesLabels(other.Type, c.Type)) {
 			return storedIndexes(t)
 		}
 	}
@@ -205,8 +205,10 @@ func (f *flashback) countRows(ctx context.Context) error {
 		if f.isComputed(t) {
 			continue
 		}
-		if err := cmp.Or(f.Progress("comparing "+catalog.Describe(t)),
-			f.eachChangedRow(ctx, id, countInto(c))); err != nil {
+		if err := f.Progress("comparing " + catalog.Describe(t)); err != nil {
+			return err
+		}
+		if err := f.eachChangedRow(ctx, id, countInto(c)); err != nil {
 			return err
 		}
 		if err := f.env.auth.requireOwner(t); err != nil && c.Rows() > 0 {

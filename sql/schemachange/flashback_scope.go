@@ -139,7 +139,13 @@ func (f *flashback) completeScope(ctx context.Context) error {
 			return err
 		}
 		if !grew {
-			return cmp.Or(f.checkNames(), f.checkLinks(), f.target.graph.Err())
+			if err := f.checkNames(); err != nil {
+				return err
+			}
+			if err := f.checkLinks(); err != nil {
+				return err
+			}
+			return f.target.graph.Err()
 		}
 	}
 }
@@ -153,7 +159,7 @@ func (f *flashback) repairDependencies(ctx context.Context) (grew bool, _ error)
 		id := d.Head().ID
 		for _, e := range catalog.DependenciesOf(d, f.target.Get) {
 			source := &f.present
-			if scope[id] && !f.keepsPart(id, e.Object) || keyWithOID(f.regainedKeys[id], e.Object.ID) != nil {
+			if (scope[id] && !f.keepsPart(id, e.Object)) || keyWithOID(f.regainedKeys[id], e.Object.ID) != nil {
 				source = &f.past
 			}
 			if f.target.satisfies(d, e, source) {
@@ -187,8 +193,8 @@ func (f *flashback) repairDependencies(ctx context.Context) (grew bool, _ error)
 // keepsPart reports whether a part of a descriptor in the scope is taken from the present.
 func (f *flashback) keepsPart(holder catalog.ID, part catalog.Address) bool {
 	return f.present.Get(holder) != nil &&
-		(part.Catalog == catalog.PgPublicationRel || part.Catalog == catalog.PgPolicy && !f.isWhole() &&
-			f.present.graph.Exists(part))
+		(part.Catalog == catalog.PgPublicationRel || (part.Catalog == catalog.PgPolicy && !f.isWhole() &&
+			f.present.graph.Exists(part)))
 }
 
 // keyAt returns the foreign key of d that has an address, or nil.
@@ -225,8 +231,8 @@ func (v *schemaVersion) satisfies(d catalog.Descriptor, e catalog.Dependency, so
 // keepsFields reports whether two versions of a type, which may be nil, store the same fields at every depth.
 func keepsFields(from, to *types.T) bool {
 	keepsField := func(a, b types.Field) bool { return keepsFields(a.Type, b.Type) }
-	return from == nil || to == nil || keepsFields(from.Elem, to.Elem) && keepsFields(from.Subtype, to.Subtype) &&
-		compareFields(from, to) == fieldDifference{} && slices.EqualFunc(from.Fields, to.Fields, keepsField)
+	return from == nil || to == nil || (keepsFields(from.Elem, to.Elem) && keepsFields(from.Subtype, to.Subtype) &&
+		compareFields(from, to) == fieldDifference{} && slices.EqualFunc(from.Fields, to.Fields, keepsField))
 }
 
 func (v *schemaVersion) describe(ctx context.Context, a catalog.Address) string {
@@ -278,7 +284,7 @@ func (f *flashback) regainDependents(ctx context.Context) (grew bool, _ error) {
 // back. unfit has those that also depend on something which the target lacks.
 func (f *flashback) lostDependents(d catalog.Descriptor) (lost []catalog.Address, unfit map[catalog.Address]bool) {
 	isDropped := f.present.Get(d.Head().ID) == nil
-	if r, ok := d.(catalog.Relation); isDropped && (!ok || asView(r) == nil && d.Kind() != catalog.FunctionKind) {
+	if r, ok := d.(catalog.Relation); isDropped && (!ok || (asView(r) == nil && d.Kind() != catalog.FunctionKind)) {
 		return nil, nil
 	}
 	unfit = map[catalog.Address]bool{}
@@ -292,7 +298,7 @@ func (f *flashback) lostDependents(d catalog.Descriptor) (lost []catalog.Address
 			a.ID = key.Parent
 		}
 		switch {
-		case holder == nil || isDropped && holder.Head().ID == d.Head().ID || f.target.has(a):
+		case holder == nil || (isDropped && holder.Head().ID == d.Head().ID) || f.target.has(a):
 		case !f.target.satisfies(d, e, &f.past):
 			unfit[a] = unfit[a] || isDropped || a == e.Object
 		case f.scope[holder.Head().ID] && holder.Kind() != catalog.SchemaKind && !slices.Contains(lost, a) &&

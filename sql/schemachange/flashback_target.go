@@ -342,7 +342,13 @@ func (f *flashback) checkLinks() error {
 				needed = []catalog.ID{d.OwnerTable, now.OwnerTable}
 			}
 		case *catalog.Table:
-			if err := cmp.Or(d.CheckExpiry(), f.checkPublishedColumns(d), checkStillMaintainable(d)); err != nil {
+			if err := d.CheckExpiry(); err != nil {
+				return err
+			}
+			if err := f.checkPublishedColumns(d); err != nil {
+				return err
+			}
+			if err := checkStillMaintainable(d); err != nil {
 				return err
 			}
 			for _, parent := range d.Parents {

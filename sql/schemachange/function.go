@@ -133,7 +133,8 @@ func (env *Env) applyOptions(ctx context.Context, f *catalog.Function, s parser.
 		case "parallel", "cost", "rows":
 			err = recordPlannerHint(f, o)
 		case "leakproof":
-			if f.Leakproof = o.Value == "true"; f.Leakproof && !env.auth.rights.Superuser() {
+			f.Leakproof = o.Value == "true"
+			if f.Leakproof && !env.auth.rights.Superuser() {
 				err = notPermitted("only superuser can define a leakproof function")
 			}
 		default:
@@ -356,7 +357,8 @@ func LocateInLiteral(err error, text, body string) error {
 		return err
 	}
 	located := *e
-	if located.Position = positionInLiteral(text, body, e.Position); located.Position == 0 {
+	located.Position = positionInLiteral(text, body, e.Position)
+	if located.Position == 0 {
 		located.InternalPosition, located.InternalQuery = e.Position, body
 	}
 	return &located

@@ -41,7 +41,7 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 	case mode == catalog.Variadic && t.Family != types.ArrayFamily && t.OID != types.AnyOID:
 		return invalidDefinition("VARIADIC parameter must be an array")
 	case p.Name != "" && follows(func(o catalog.Parameter) bool {
-		return o.Name == p.Name && (o.Mode.IsInput() && mode.IsInput() || o.Mode.IsOutput() && mode.IsOutput())
+		return o.Name == p.Name && ((o.Mode.IsInput() && mode.IsInput()) || (o.Mode.IsOutput() && mode.IsOutput()))
 	}):
 		return invalidDefinition("parameter name %q used more than once", p.Name)
 	case p.Default != nil && !mode.IsInput():
@@ -68,7 +68,8 @@ func (env *Env) setParameterDefault(ctx context.Context, p *catalog.Parameter, t
 	if err != nil {
 		return err
 	}
-	if p.Default = b.text; t.IsPolymorphic() {
+	p.Default = b.text
+	if t.IsPolymorphic() {
 		stored := catalog.StoredTypeOf(b.scalar.Type().WithoutModifier())
 		p.DefaultType = &stored
 	}

@@ -232,7 +232,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	h := d.Head()
 	schema, isSchema := d.(*catalog.Schema)
 	_, inSchema := d.(catalog.Relation)
-	if isSchema && schema.Virtual || inSchema && h.ID < catalog.FirstUserID {
+	if (isSchema && schema.Virtual) || (inSchema && h.ID < catalog.FirstUserID) {
 		return pgerror.Unsupported("changing the privileges of system catalogs")
 	}
 	whole, columns, err := env.wantedPrivileges(s, d)

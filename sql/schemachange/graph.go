@@ -37,8 +37,11 @@ func (env *Env) createGraph(ctx context.Context, s *parser.CreateGraph) error {
 			return err
 		}
 		old, err := env.catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: s.Name.Name})
-		if err != nil || old != nil && !catalog.IsGraph(old) {
-			return cmp.Or(err, notGraph(old))
+		if err != nil {
+			return err
+		}
+		if old != nil && !catalog.IsGraph(old) {
+			return notGraph(old)
 		}
 	}
 	return env.createView(ctx,
@@ -83,7 +86,7 @@ func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
 	}
 	if temporary, err := env.objects.isTemporary(ctx, old); err != nil {
 		return err
-	} else if reads, err := env.objects.readsTemporary(ctx, v.Query); err != nil || reads && !temporary {
+	} else if reads, err := env.objects.readsTemporary(ctx, v.Query); err != nil || (reads && !temporary) {
 		return cmp.Or[error](err, pgerror.New(pgerror.InvalidObjectDefinition,
 			"cannot add a temporary table to a property graph that is not temporary"))
 	}
@@ -189,7 +192,10 @@ func (env *Env) replaceGraph(ctx context.Context, old, v *catalog.View, cascade 
 		broken, names = append(broken, object), append(names, name)
 	}
 	env.report.cascadeNotice(names)
-	return cmp.Or(graph.Err(), env.dropObjects(ctx, true, broken...))
+	if err := graph.Err(); err != nil {
+		return err
+	}
+	return env.dropObjects(ctx, true, broken...)
 }
 
 // requireSameTypes returns error 2BP01 if a property has different types in two versions of a graph.

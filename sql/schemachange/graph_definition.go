@@ -28,7 +28,8 @@ func (env *Env) completeGraph(ctx context.Context, written *parser.PropertyGraph
 				"alias %q is used more than once as an element table", e.Alias).
 				WithHint("Give one of the tables another alias with AS."), table.Position)
 		}
-		if tables[e.Alias] = t; e.Key == nil && t.HasPrimaryKey() {
+		tables[e.Alias] = t
+		if e.Key == nil && t.HasPrimaryKey() {
 			e.Key = columnReferences(t, t.Primary.KeyColumnIDs())
 		}
 		if len(e.Key) == 0 {
@@ -164,7 +165,8 @@ func propertyNames(l *parser.GraphLabel) (names []string) {
 func (env *Env) completeProperties(l *parser.GraphLabel, t *catalog.Table) (properties []*parser.Target, _ error) {
 	excepted := map[string]bool{}
 	for _, column := range l.Except {
-		if excepted[column.Names[0]] = true; t.ColumnNamed(column.Names[0]) == nil {
+		excepted[column.Names[0]] = true
+		if t.ColumnNamed(column.Names[0]) == nil {
 			return nil, env.report.at(missingColumn(column.Names[0]), column.Position)
 		}
 	}

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -47,12 +46,15 @@ func (env *Env) incrementalTables(ctx context.Context, sql catalog.StoredSQL) (i
 			reference.Form != catalog.ImpliedReference
 		isCalled := reference.Catalog == catalog.PgProc || reference.Catalog == catalog.PgOperator ||
 			reference.Catalog == catalog.PgTSConfig || reference.Catalog == catalog.PgTSDict
-		if !isRead && !isCalled || reference.ID < catalog.FirstUserID {
+		if (!isRead && !isCalled) || reference.ID < catalog.FirstUserID {
 			continue
 		}
 		r, err := env.catalog.RelationByID(ctx, reference.ID)
-		if err != nil || r == nil {
-			return nil, cmp.Or(err, env.catalog.StaleDescriptorError(reference.ID))
+		if err != nil {
+			return nil, err
+		}
+		if r == nil {
+			return nil, env.catalog.StaleDescriptorError(reference.ID)
 		}
 		if isCalled {
 			return nil, bind.NotIncremental("the user-defined " + env.objects.describe(ctx, r)).
@@ -169,7 +171,7 @@ func (env *Env) describeIncremental(ctx context.Context, view *catalog.Table) (*
 // hasChangingValues reports whether stored values of a type can change without a write. ALTER TYPE changes composite
 // values, and a copy of the database changes those that name objects.
 func hasChangingValues(t *types.T) bool {
-	return catalog.NamesObjects(t) || t.Family == types.TupleFamily || t.Elem != nil && hasChangingValues(t.Elem)
+	return catalog.NamesObjects(t) || t.Family == types.TupleFamily || (t.Elem != nil && hasChangingValues(t.Elem))
 }
 
 // obstacleInTable returns the property that keeps a table from being read by an incremental view, or "". With each of

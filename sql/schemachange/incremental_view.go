@@ -167,7 +167,8 @@ func (env *Env) rebuildIncremental(ctx context.Context, view *catalog.Table, pop
 		if t, err = env.objects.cloneTable(ctx, t.ID); err != nil {
 			return err
 		}
-		if t.MaintainedViews = without(t.MaintainedViews, view.ID); populate {
+		t.MaintainedViews = without(t.MaintainedViews, view.ID)
+		if populate {
 			t.MaintainedViews = append(t.MaintainedViews, view.ID)
 			slices.Sort(t.MaintainedViews)
 		}

@@ -51,8 +51,8 @@ func (l *indexLoader) add(ctx context.Context, row []types.Datum) error {
 		return err
 	}
 	for int64(l.packer.Bytes()) > l.reserved {
-		if budget := l.types.Budget; l.reserved >= access.PackerBytes || budget != nil &&
-			budget.Grow(packerStep) != nil {
+		if budget := l.types.Budget; l.reserved >= access.PackerBytes || (budget != nil &&
+			budget.Grow(packerStep) != nil) {
 			return l.flushPacker(ctx)
 		}
 		l.reserved += packerStep

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -111,14 +110,18 @@ func (env *Env) checkIndexedType(
 	case m.Name == catalog.BTree:
 		return rowenc.CanBeKey(t)
 	case className == "":
-		if class = m.DefaultClass(t); class == nil {
+		class = m.DefaultClass(t)
+		if class == nil {
 			return m.NoDefaultClass(t)
 		}
 	}
 	if class.Extension != "" {
 		installed, err := catalog.ExtensionNamed(ctx, env.catalog, class.Extension)
-		if err != nil || installed == nil {
-			return cmp.Or(err, m.NoDefaultClass(t))
+		if err != nil {
+			return err
+		}
+		if installed == nil {
+			return m.NoDefaultClass(t)
 		}
 		key.ExtensionClass = catalog.ExtensionClass{OID: catalog.ID(class.OID), Extension: installed.ID}
 	}

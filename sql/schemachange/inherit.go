@@ -61,7 +61,10 @@ func (c *tableChange) startFrom(ctx context.Context, s *parser.CreateTable) erro
 		case parent.IsPartition():
 			return wrongObject("cannot inherit from partition %q", parent.Name)
 		}
-		if err := cmp.Or(c.checkParent(ctx, parent), c.inheritFrom(parent)); err != nil {
+		if err := c.checkParent(ctx, parent); err != nil {
+			return err
+		}
+		if err := c.inheritFrom(parent); err != nil {
 			return err
 		}
 	}
@@ -117,7 +120,8 @@ func without(ids []catalog.ID, id catalog.ID) []catalog.ID {
 
 // removeChild removes a child or a partition from a clone of its parent.
 func removeChild(parent *catalog.Table, id catalog.ID) {
-	if parent.Children = without(parent.Children, id); parent.IsPartitioned() {
+	parent.Children = without(parent.Children, id)
+	if parent.IsPartitioned() {
 		partition.Remove(parent, id)
 	}
 }
@@ -164,7 +168,7 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 			return mismatch("inherited column %q has a generation conflict", from.Name)
 		}
 		own.conflictingDefault = own.conflictingDefault || own.generated != generated ||
-			own.dflt != "" && dflt != "" && own.dflt != dflt
+			(own.dflt != "" && dflt != "" && own.dflt != dflt)
 		own.notNull, own.dflt = own.notNull || from.NotNull, cmp.Or(own.dflt, dflt)
 	}
 	for _, k := range parent.Checks {
@@ -309,7 +313,7 @@ func (c *tableChange) mergeCheck(k *catalog.Check) (bool, error) {
 		return false, invalidTable("cannot add NO INHERIT constraint to partitioned table %q", t.Name)
 	}
 	old := checkNamed(t, k.Name)
-	if old == nil || old.Expr != k.Expr || !k.OnlyInherited && (!old.OnlyInherited || t.IsPartition() && !c.isNew) {
+	if old == nil || old.Expr != k.Expr || (!k.OnlyInherited && (!old.OnlyInherited || (t.IsPartition() && !c.isNew))) {
 		return false, nil
 	}
 	conflict := ""
@@ -327,7 +331,7 @@ func (c *tableChange) mergeCheck(k *catalog.Check) (bool, error) {
 	}
 	c.env.report.notice(pgerror.SuccessfulCompletion, "merging constraint %q with inherited definition", k.Name)
 	old.InheritCount += k.InheritCount
-	old.OnlyInherited = t.IsPartition() || old.OnlyInherited && k.OnlyInherited
+	old.OnlyInherited = t.IsPartition() || (old.OnlyInherited && k.OnlyInherited)
 	return true, nil
 }
 
@@ -351,7 +355,10 @@ func (a *alteration) addParent(ctx context.Context, name parser.TableName) error
 	case parent.IsPartition():
 		return wrongObject("cannot inherit from a partition")
 	}
-	if err := cmp.Or(a.env.refuseCycle(ctx, parent, t), a.checkParent(ctx, parent)); err != nil {
+	if err := a.env.refuseCycle(ctx, parent, t); err != nil {
+		return err
+	}
+	if err := a.checkParent(ctx, parent); err != nil {
 		return err
 	}
 	if g := transitionRowTrigger(t); g != nil {
@@ -360,7 +367,10 @@ func (a *alteration) addParent(ctx context.Context, name parser.TableName) error
 			g.Name, t.Name).WithDetail(
 			"ROW triggers with transition tables are not supported in inheritance hierarchies.")
 	}
-	return cmp.Or(a.env.inheritAudit(ctx, parent, t), adopt(parent, t))
+	if err := a.env.inheritAudit(ctx, parent, t); err != nil {
+		return err
+	}
+	return adopt(parent, t)
 }
 
 // refuseCycle returns an error if parent is child or one of its descendants.

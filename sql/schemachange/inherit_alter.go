@@ -38,14 +38,23 @@ func (a *alteration) hierarchyCommand(ctx context.Context, c *parser.AlterComman
 	if len(t.Parents) == 0 && !t.IsParent() && t.OfType == 0 {
 		return a.command(ctx, c)
 	}
-	if err := cmp.Or(a.checkTyped(c), a.checkColumnCommand(ctx, c), a.checkConstraintCommand(c)); err != nil {
+	if err := a.checkTyped(c); err != nil {
+		return err
+	}
+	if err := a.checkColumnCommand(ctx, c); err != nil {
+		return err
+	}
+	if err := a.checkConstraintCommand(c); err != nil {
 		return err
 	}
 	before := catalog.Clone(t)
 	if err := a.command(ctx, c); err != nil || !t.IsParent() {
 		return err
 	}
-	if err := cmp.Or(a.passOnAdditions(before), a.passOnParameters(c)); err != nil {
+	if err := a.passOnAdditions(before); err != nil {
+		return err
+	}
+	if err := a.passOnParameters(c); err != nil {
 		return err
 	}
 	a.passOn(before, c)
@@ -162,8 +171,8 @@ func (a *alteration) checkConstraintCommand(c *parser.AlterCommand) error {
 	switch c.Kind {
 	case parser.DropConstraint:
 		k, ix, f := checkNamed(t, c.Name), t.IndexNamed(c.Name), foreignKeyNamed(t, c.Name)
-		if !a.inherits && (k != nil && k.InheritCount > 0 || ix != nil && ix.Constraint && ix.Parent != 0 ||
-			f != nil && f.Parent != 0) {
+		if !a.inherits && ((k != nil && k.InheritCount > 0) || (ix != nil && ix.Constraint && ix.Parent != 0) ||
+			(f != nil && f.Parent != 0)) {
 			return invalidTable("cannot drop inherited constraint %q of relation %q", c.Name, t.Name)
 		}
 		if k != nil && a.only && t.IsPartitioned() && len(t.Children) > 0 {
@@ -302,7 +311,8 @@ func (a *alteration) passOn(before *catalog.Table, c *parser.AlterCommand) {
 		}
 		a.toChildren(func(ctx context.Context, child *alteration) error {
 			key := catalog.ColumnAddress(child.table.ID, child.table.ColumnNamed(c.Name).ID)
-			if child.retyped = a.retyped; a.retyped[key] {
+			child.retyped = a.retyped
+			if a.retyped[key] {
 				return nil // It has several parents.
 			}
 			a.retyped[key] = true

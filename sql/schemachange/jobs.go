@@ -191,7 +191,8 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		if err != nil {
 			return err
 		}
-		if progress.Key = next; bytes.Equal(next, rest.EndKey) {
+		progress.Key = next
+		if bytes.Equal(next, rest.EndKey) {
 			progress.Span, progress.Key = progress.Span+1, nil
 			continue
 		}

@@ -175,7 +175,7 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 	if err != nil {
 		return nil, err
 	}
-	if name.Schema == catalog.TemporarySchemaAlias || name.Schema == "" && needsTemporary {
+	if name.Schema == catalog.TemporarySchemaAlias || (name.Schema == "" && needsTemporary) {
 		return env.temporarySchema(ctx)
 	}
 	var s *catalog.Schema
@@ -200,7 +200,7 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 // its schema.
 func (env *Env) relationSchema(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
 	own := name.Schema == catalog.TemporarySchemaAlias ||
-		name.Schema != "" && name.Schema == env.catalog.Names().Temporary
+		(name.Schema != "" && name.Schema == env.catalog.Names().Temporary)
 	if temporary && name.Schema != "" && !own && !name.MySQL {
 		return nil, env.report.at(
 			pgerror.New(pgerror.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema"),

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -46,7 +45,10 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 		return "", err
 	}
 	incremental, err := env.setViewParameters(c.table, s.Options)
-	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
+	if err != nil {
+		return "", err
+	}
+	if err = checkTablespace(s.Tablespace); err != nil {
 		return "", err
 	}
 	if slices.ContainsFunc(s.Options, func(o parser.Option) bool { return catalog.IsTTLParameter(o.Name) }) {

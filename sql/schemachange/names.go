@@ -67,7 +67,7 @@ func (env *Env) newNamer(schema catalog.ID) *namer {
 }
 
 func (n *namer) relationTaken(name string) bool {
-	return n.relations[name] || !n.freed[name] && n.env.catalog.NameTaken(n.schema, name)
+	return n.relations[name] || (!n.freed[name] && n.env.catalog.NameTaken(n.schema, name))
 }
 
 func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) {

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -89,7 +88,7 @@ func (env *Env) preferBuiltIn(ctx context.Context, n parser.ObjectName, o object
 	}
 	n.Name.Schema = catalog.PgCatalogSchemaName
 	hiding, err := objectKinds[n.Kind].find(env, ctx, n)
-	if err == nil && hiding.holder == nil || pgerror.Code(err) == pgerror.AmbiguousFunction {
+	if (err == nil && hiding.holder == nil) || pgerror.Code(err) == pgerror.AmbiguousFunction {
 		return hiding, err
 	}
 	return o, nil
@@ -119,7 +118,10 @@ func (env *Env) findOwned(ctx context.Context, n parser.ObjectName) (object, err
 	if err != nil {
 		return o, err
 	}
-	return o, cmp.Or(env.requireOwnerOf(ctx, o), o.refuseBuiltIn())
+	if err := env.requireOwnerOf(ctx, o); err != nil {
+		return o, err
+	}
+	return o, o.refuseBuiltIn()
 }
 
 // owned is findOwned for an object with a descriptor of the type D.
@@ -138,7 +140,10 @@ func (env *Env) findAltered(ctx context.Context, n parser.ObjectName, ifExists b
 		return object{}, nil
 	}
 	if err == nil && n.Kind != parser.ObjectRole { // renameRole has its own rules.
-		err = cmp.Or(env.requireOwnerOf(ctx, o), o.refuseBuiltIn())
+		err = env.requireOwnerOf(ctx, o)
+		if err == nil {
+			err = o.refuseBuiltIn()
+		}
 	}
 	if err != nil {
 		return object{}, err
@@ -245,7 +250,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	switch from, err := env.catalog.SchemaByID(ctx, o.schema); {
 	case err != nil:
 		return err
-	case to.IsTemporary() || from != nil && from.IsTemporary():
+	case to.IsTemporary() || (from != nil && from.IsTemporary()):
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	case to.ID == o.schema && o.holder.Kind() != catalog.SequenceKind: // An owned one is refused even then.
 		return nil
@@ -264,10 +269,13 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 		return err
 	}
 	o, err := env.find(ctx, s.ObjectName)
-	if err != nil || o.holder == nil && owner.ID == catalog.BootstrapSuperuserID { // Old dumps do that for plpgsql.
+	if err != nil || (o.holder == nil && owner.ID == catalog.BootstrapSuperuserID) { // Old dumps do that for plpgsql.
 		return err
 	}
-	if err := cmp.Or(env.requireOwnerOf(ctx, o), o.refuseBuiltIn()); err != nil {
+	if err := env.requireOwnerOf(ctx, o); err != nil {
+		return err
+	}
+	if err := o.refuseBuiltIn(); err != nil {
 		return err
 	}
 	if _, err := env.auth.ownerOf(ctx, owner.Name); err != nil {
@@ -330,7 +338,7 @@ func (env *Env) findDropped(ctx context.Context, s *parser.Drop, n parser.Object
 			code = pgerror.UndefinedObject
 		}
 		return o, pgerror.Newf(code, "%s %q does not exist", noun(n.Kind), n.Name.Name)
-	case s.KeepDependentViews && s.IfExists && (code == pgerror.WrongObjectType || err == nil && o.holder == nil):
+	case s.KeepDependentViews && s.IfExists && (code == pgerror.WrongObjectType || (err == nil && o.holder == nil)):
 		env.report.notice(pgerror.SuccessfulCompletion, "%q is not %s, skipping", n.Name.Name, withArticle(n.Kind))
 		return object{}, nil
 	case isRelation && code == pgerror.WrongObjectType && o.ID < catalog.FirstUserID:
@@ -344,10 +352,13 @@ func (env *Env) findDropped(ctx context.Context, s *parser.Drop, n parser.Object
 	case err != nil:
 		return o, err
 	case o.holder == nil:
-		return o, cmp.Or(env.requireOwnerOf(ctx, o), env.refuseBuiltInDrop(ctx, o))
+		if err := env.requireOwnerOf(ctx, o); err != nil {
+			return o, err
+		}
+		return o, env.refuseBuiltInDrop(ctx, o)
 	}
 	schema, err := env.catalog.SchemaByID(ctx, o.schema)
-	if err != nil || schema != nil && !schema.Virtual && env.auth.rights.Owns(schema) {
+	if err != nil || (schema != nil && !schema.Virtual && env.auth.rights.Owns(schema)) {
 		return o, err
 	}
 	return o, env.requireOwnerOf(ctx, o)

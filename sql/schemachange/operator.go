@@ -39,8 +39,13 @@ func (env *Env) createOperator(ctx context.Context, h catalog.DefinitionHeader, 
 	f.Operands, f.Result = catalog.StoredTypesOf(operands...), catalog.StoredTypeOf(function.Return)
 	f.Function, f.Hashes = function.OID, options.flag("hashes")
 	f.Merges = options.flag("merges") || slices.ContainsFunc(obsoleteMergeOptions, options.has)
-	if err := cmp.Or(env.auth.requireTypeUsage(ctx, function.Return), env.setEstimators(ctx, f, options),
-		checkOperator(f, options)); err != nil {
+	if err := env.auth.requireTypeUsage(ctx, function.Return); err != nil {
+		return err
+	}
+	if err := env.setEstimators(ctx, f, options); err != nil {
+		return err
+	}
+	if err := checkOperator(f, options); err != nil {
 		return err
 	}
 	old, err := definitionLike(ctx, env, f)
@@ -52,7 +57,11 @@ func (env *Env) createOperator(ctx context.Context, h catalog.DefinitionHeader, 
 	case old.Function != 0:
 		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
 	default:
-		f.Header, err = catalog.Clone(old).Header, cmp.Or(env.auth.requireOwner(old), env.checkReplaced(ctx, old))
+		if err := env.auth.requireOwner(old); err != nil {
+			return err
+		}
+		f.Header = catalog.Clone(old).Header
+		err = env.checkReplaced(ctx, old)
 	}
 	if err != nil {
 		return err
@@ -187,7 +196,10 @@ func (env *Env) linkOperator(
 			return 0, invalidDefinition("%s operator %s is already the %[1]s of operator %[3]s", role, other.Name,
 				present.Head().Name)
 		}
-		return types.OID(other.ID), cmp.Or(env.auth.requireOwner(other), env.catalog.Write(ctx, linked))
+		if err := env.auth.requireOwner(other); err != nil {
+			return 0, err
+		}
+		return types.OID(other.ID), env.catalog.Write(ctx, linked)
 	}
 	if o := builtInOperator(name, operands); o != nil {
 		linked := *link(&catalog.Operator{Commutator: o.Commutator, Negator: o.Negator})
@@ -251,8 +263,14 @@ func (env *Env) findOperator(ctx context.Context, n parser.ObjectName) (object, 
 		return objectOf(d), nil
 	}
 	found, failed := env.builtInsNamed(ctx, n, types.MemberOperators(n.Name.Name), types.Operators(n.Name.Name))
-	if err != nil || len(found) == 0 {
-		return object{}, cmp.Or(err, failed, undefinedOperator(n.Name, operands))
+	if err != nil {
+		return object{}, err
+	}
+	if len(found) == 0 {
+		if failed != nil {
+			return object{}, failed
+		}
+		return object{}, undefinedOperator(n.Name, operands)
 	}
 	return builtIn(catalog.PgOperator, found[0].OID), nil
 }
@@ -288,7 +306,13 @@ func (env *Env) alterOperator(ctx context.Context, s *parser.AlterOperator) erro
 		f.Merges = options.flag("merges")
 	}
 	operands, err := env.parameterTypes(ctx, s.Parameters)
-	if err := cmp.Or(err, env.setEstimators(ctx, f, options), checkOperator(f, options)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := env.setEstimators(ctx, f, options); err != nil {
+		return err
+	}
+	if err := checkOperator(f, options); err != nil {
 		return err
 	}
 	if err := env.linkOperators(ctx, f, options, operands); err != nil {

@@ -98,7 +98,7 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	objects = slices.DeleteFunc(objects, func(d catalog.Descriptor) bool {
 		schema, isSchema := d.(*catalog.Schema)
 		return !slices.Contains(owners, d.Head().Owner) || catalog.DatabaseOf(d) == 0 ||
-			isSchema && schema.IsTemporary()
+			(isSchema && schema.IsTemporary())
 	})
 	if err := env.dropObjects(ctx, s.Cascade, addressesOf(objects)...); err != nil {
 		return err
@@ -172,7 +172,7 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 			owner = ""
 		}
 		for _, g := range *acl {
-			if !slices.Contains(roles, g.Grantee) || acl == acls[0] && g.Grantee == owner {
+			if !slices.Contains(roles, g.Grantee) || (acl == acls[0] && g.Grantee == owner) {
 				continue
 			}
 			if *acl, err = acl.Revoke(g, owner, true); err != nil {
@@ -185,8 +185,8 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 			func(p catalog.DefaultPrivileges) bool {
 				model := modelOfClass(p.Class)
 				model.Head().Owner = p.Role
-				neutral := p.Schema != 0 && len(p.Grants) == 0 ||
-					p.Schema == 0 && slices.Equal(p.Grants, catalog.GrantsOf(model))
+				neutral := (p.Schema != 0 && len(p.Grants) == 0) ||
+					(p.Schema == 0 && slices.Equal(p.Grants, catalog.GrantsOf(model)))
 				return neutral || slices.Contains(roles, p.Role)
 			})
 	}

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -320,8 +319,10 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 	case len(child.Children) > 0 && !child.IsPartitioned():
 		return wrongObject("cannot attach inheritance parent as partition")
 	}
-	if err := cmp.Or(env.refuseCycle(ctx, parent, child),
-		env.requireSamePersistence(ctx, "attach", parent, child)); err != nil {
+	if err := env.refuseCycle(ctx, parent, child); err != nil {
+		return err
+	}
+	if err := env.requireSamePersistence(ctx, "attach", parent, child); err != nil {
 		return err
 	}
 	for _, c := range child.VisibleColumns() {
@@ -330,7 +331,10 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 				WithDetail("The new partition may contain only the columns present in parent.")
 		}
 	}
-	if err := cmp.Or(env.inheritAudit(ctx, parent, child), requireParentsParameters(parent, child)); err != nil {
+	if err := env.inheritAudit(ctx, parent, child); err != nil {
+		return err
+	}
+	if err := requireParentsParameters(parent, child); err != nil {
 		return err
 	}
 	if g := transitionRowTrigger(child); g != nil {
@@ -344,13 +348,19 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 		}
 	}
 	detached := catalog.Clone(child)
-	if err := cmp.Or(env.addPartition(ctx, parent, child, bound), adopt(parent, child)); err != nil {
+	if err := env.addPartition(ctx, parent, child, bound); err != nil {
+		return err
+	}
+	if err := adopt(parent, child); err != nil {
 		return err
 	}
 	if err := env.passOnIdentities(ctx, detached, child); err != nil {
 		return err
 	}
-	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {
+	if err := env.catalog.Write(ctx, parent); err != nil {
+		return err
+	}
+	if err := env.catalog.Write(ctx, child); err != nil {
 		return err
 	}
 	if err := env.checkPartitionRows(ctx, child.ID,

@@ -124,7 +124,8 @@ func (env *Env) bindRangeBound(
 		if r, ok := e.(*parser.ColumnReference); ok && len(r.Names) == 1 {
 			name = r.Names[0]
 		}
-		if v.Infinity = infinities[name]; v.Infinity == 0 {
+		v.Infinity = infinities[name]
+		if v.Infinity == 0 {
 			if v, err = env.bindBoundValue(ctx, t, i, e); err != nil {
 				return nil, err
 			}

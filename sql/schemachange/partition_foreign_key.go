@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -126,7 +125,7 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 	t := tables[1]
 	f.Table, f.Columns = id, t.ColumnsLike(tables[0], f.Columns)
 	for _, own := range t.ForeignKeys {
-		if own.Parent != 0 || own.NotValid && !f.NotValid || !sameForeignKey(&own, &f) {
+		if own.Parent != 0 || (own.NotValid && !f.NotValid) || !sameForeignKey(&own, &f) {
 			continue
 		}
 		for _, o := range t.ForeignKeys { // From now on, the actions of the parent's key cover this table.
@@ -134,7 +133,10 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 				err = env.objects.removeForeignKey(ctx, o)
 			}
 		}
-		return cmp.Or(err, env.objects.editForeignKey(ctx, own, func(k *catalog.ForeignKey) { k.Parent = f.OID }))
+		if err != nil {
+			return err
+		}
+		return env.objects.editForeignKey(ctx, own, func(k *catalog.ForeignKey) { k.Parent = f.OID })
 	}
 	if err := env.addDerivedKey(ctx, t, &f); err != nil {
 		return err
@@ -142,7 +144,8 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 	if tables, err = env.objects.tables(ctx, id, f.ReferencedTable); err != nil {
 		return err
 	}
-	if t = tables[0]; !t.IsPartitioned() {
+	t = tables[0]
+	if !t.IsPartitioned() {
 		if f.NotValid {
 			return nil
 		}

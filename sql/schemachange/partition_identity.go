@@ -24,7 +24,7 @@ func shareIdentity(column, parent *catalog.Column) {
 func (env *Env) passOnIdentities(ctx context.Context, old, t *catalog.Table) error {
 	isChanged := func(c *catalog.Column) bool {
 		was := cmp.Or(old.Column(c.ID), &catalog.Column{})
-		return c.Identity != was.Identity || c.Identity != catalog.NoIdentity && c.Sequence() != was.Sequence()
+		return c.Identity != was.Identity || (c.Identity != catalog.NoIdentity && c.Sequence() != was.Sequence())
 	}
 	if !t.IsPartitioned() || !slices.ContainsFunc(t.VisibleColumns(), isChanged) {
 		return nil

@@ -156,7 +156,7 @@ func (env *Env) inheritIndex(
 		return err
 	}
 	for _, own := range t.Keys() {
-		if own.Parent != 0 || ix.Constraint && !own.Constraint || !sameShape(parent, ix, t, own) {
+		if own.Parent != 0 || (ix.Constraint && !own.Constraint) || !sameShape(parent, ix, t, own) {
 			continue
 		}
 		if own.Incomplete {
@@ -171,7 +171,8 @@ func (env *Env) inheritIndex(
 		return env.catalog.Write(ctx, t)
 	}
 	source := *parent
-	if source.Indexes = nil; ix.Encoding != catalog.PrimaryEncoding {
+	source.Indexes = nil
+	if ix.Encoding != catalog.PrimaryEncoding {
 		source.Primary.Primary, source.Indexes = false, []catalog.Index{*ix}
 	}
 	if ix.Constraint {
@@ -199,7 +200,10 @@ func (env *Env) inheritConstraintIndex(
 	add := []parser.AlterCommand{{Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Unique}}}
 	return env.alterChild(ctx, t, add, func(ctx context.Context, a *alteration) error {
 		a.likeIndexes(source, false)
-		err := cmp.Or(a.addPendingConstraints(ctx), a.makeCopies(ctx))
+		err := a.addPendingConstraints(ctx)
+		if err == nil {
+			err = a.makeCopies(ctx)
+		}
 		for _, own := range a.table.Keys() {
 			if a.old.IndexWithOID(own.OID) == nil {
 				own.Parent = ix.OID

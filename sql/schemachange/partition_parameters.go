@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -57,6 +56,11 @@ func (a *alteration) passOnParameters(c *parser.AlterCommand) error {
 
 // requireParentsParameters returns error 42P16 if a partition departs from the inheritedParameters of its parent.
 func requireParentsParameters(parent, partition *catalog.Table) error {
-	return cmp.Or(requireParentsExpiry(parent, partition), requireParentsTenant(parent, partition),
-		requireParentsAudit(parent, partition))
+	if err := requireParentsExpiry(parent, partition); err != nil {
+		return err
+	}
+	if err := requireParentsTenant(parent, partition); err != nil {
+		return err
+	}
+	return requireParentsAudit(parent, partition)
 }

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -39,7 +38,9 @@ func (env *Env) changePublished(
 	if action == "SET" {
 		present, err := env.membersOf(ctx, p)
 		for _, d := range present {
-			err = cmp.Or(err, env.setMembership(ctx, d, p, nil))
+			if err == nil {
+				err = env.setMembership(ctx, d, p, nil)
+			}
 		}
 		if err != nil {
 			return err

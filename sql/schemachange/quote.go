@@ -7,7 +7,7 @@ func quote(name string) string {
 	plain := name != "" && !(name[0] >= '0' && name[0] <= '9')
 	for i := 0; plain && i < len(name); i++ {
 		c := name[i]
-		plain = c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '_'
+		plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_'
 	}
 	if plain && !reserved[name] {
 		return name

@@ -169,7 +169,7 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 		return env.indexesIn(ctx, schema, func(t *catalog.Table) bool { return t.Schema == schema.ID })
 	default:
 		database := env.catalog.CurrentDatabase()
-		if database == nil || s.Name.Name != "" && s.Name.Name != database.Name {
+		if database == nil || (s.Name.Name != "" && s.Name.Name != database.Name) {
 			return nil, pgerror.New(pgerror.FeatureNotSupported, "can only reindex the currently open database")
 		}
 		// The system catalogs are computed when they are read, so they have no indexes.

@@ -132,8 +132,12 @@ func (r *removal) collect(ctx context.Context) error {
 	r.graph, r.order = r.env.catalog.Graph(ctx, changed), nil
 	r.found, r.isRoot = map[catalog.Address]*foundObject{}, map[catalog.Address]bool{}
 	for _, a := range r.roots {
-		if r.isRoot[a] = true; !r.graph.Exists(a) {
-			return cmp.Or(r.graph.Err(), r.env.catalog.StaleDescriptorError(a.ID))
+		r.isRoot[a] = true
+		if !r.graph.Exists(a) {
+			if err := r.graph.Err(); err != nil {
+				return err
+			}
+			return r.env.catalog.StaleDescriptorError(a.ID)
 		}
 	}
 	for _, a := range r.roots {
@@ -177,7 +181,7 @@ func (r *removal) visit(ctx context.Context, a catalog.Address, edge catalog.Dep
 	}
 	isCopy := edge.Type == catalog.OriginalDependency || edge.Type == catalog.PartitionDependency
 	o.withOriginal = o.withOriginal || isCopy
-	o.implied = o.implied || edge.Type != 0 && edge.Type != catalog.NormalDependency || r.isUnenforcedKey(a)
+	o.implied = o.implied || (edge.Type != 0 && edge.Type != catalog.NormalDependency) || r.isUnenforcedKey(a)
 	return nil
 }
 
@@ -189,7 +193,7 @@ func (r *removal) ownerOf(o *foundObject) (owner catalog.Address) {
 		switch {
 		case e.Type == catalog.OriginalDependency:
 			o.original = e.On
-		case e.On.Whole() == o.Address || whole != nil && whole.visiting || r.keepsRoots && r.isRoot[o.Address]:
+		case e.On.Whole() == o.Address || (whole != nil && whole.visiting) || (r.keepsRoots && r.isRoot[o.Address]):
 		case e.Type == catalog.ExtensionDependency && e.On.ID == r.env.extension: // Its script may drop members.
 		case e.Type == catalog.ExtensionDependency && r.env.catalog.IsTemporary(r.graph.Holder(o.Address)):
 			// The end of a session must not drop the extension whose script has left a temporary object behind.
@@ -229,7 +233,10 @@ func (r *removal) visitDependents(ctx context.Context, o *foundObject) error {
 		if e.Object.Whole() == o.Address {
 			continue
 		}
-		if err := cmp.Or(r.graph.Err(), r.visit(ctx, e.Object, e)); err != nil {
+		if err := r.graph.Err(); err != nil {
+			return err
+		}
+		if err := r.visit(ctx, e.Object, e); err != nil {
 			return err
 		}
 	}

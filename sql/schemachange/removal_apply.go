@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -20,7 +19,7 @@ func (r *removal) apply(ctx context.Context) error {
 	for _, o := range r.order {
 		holder := r.graph.Holder(o.Address)
 		switch f := r.foreignKey(o.Address); {
-		case holder == nil || r.keepsRoots && r.isRoot[o.Address]:
+		case holder == nil || (r.keepsRoots && r.isRoot[o.Address]):
 		case f != nil:
 			keys = append(keys, *f)
 		case o.Address == catalog.AddressOf(holder):
@@ -60,8 +59,11 @@ func (env *Env) dropDescriptors(ctx context.Context, all []catalog.Descriptor, c
 	for _, d := range all {
 		if d.Kind() != catalog.SchemaKind { // It may have been locked or changed since it was found.
 			now, err := env.catalog.RelationByID(ctx, d.Head().ID)
-			if err != nil || now == nil {
-				return cmp.Or(err, env.catalog.StaleDescriptorError(d.Head().ID))
+			if err != nil {
+				return err
+			}
+			if now == nil {
+				return env.catalog.StaleDescriptorError(d.Head().ID)
 			}
 			d = now
 		}
@@ -152,7 +154,7 @@ func (r *removal) detach(ctx context.Context, d catalog.Descriptor) (err error) 
 // stopMaintaining removes an incremental view from those of a table, which needs no lock.
 func (r *removal) stopMaintaining(ctx context.Context, table, view catalog.ID) error {
 	forget := func(t *catalog.Table) { t.MaintainedViews = without(t.MaintainedViews, view) }
-	if r.isDropped(table) || r.altered != nil && r.altered.table.ID == table {
+	if r.isDropped(table) || (r.altered != nil && r.altered.table.ID == table) {
 		return r.edit(ctx, table, forget)
 	}
 	return r.env.catalog.Amend(ctx, table, func(t *catalog.Table) error {
@@ -170,8 +172,11 @@ func (r *removal) removeParts(ctx context.Context, id catalog.ID, parts []catalo
 	var holder catalog.Descriptor = r.env.catalog.CurrentDatabase()
 	if id != holder.Head().ID {
 		relation, err := r.env.catalog.RelationByID(ctx, id)
-		if err != nil || relation == nil {
-			return cmp.Or(err, r.env.catalog.StaleDescriptorError(id))
+		if err != nil {
+			return err
+		}
+		if relation == nil {
+			return r.env.catalog.StaleDescriptorError(id)
 		}
 		holder = relation
 	}

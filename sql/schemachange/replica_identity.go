@@ -16,7 +16,8 @@ func (a *alteration) setReplicaIdentity(c *parser.AlterCommand) error {
 			return err
 		}
 	}
-	if t.ReplicaIdentity = c.Value[0]; t.ReplicaIdentity == 'd' {
+	t.ReplicaIdentity = c.Value[0]
+	if t.ReplicaIdentity == 'd' {
 		t.ReplicaIdentity = 0
 	}
 	for _, ix := range t.Keys() {

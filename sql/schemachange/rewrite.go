@@ -136,7 +136,8 @@ func (n *numbering) next(clock *hlc.Clock) (types.Datum, error) {
 		return types.Datum{}, pgerror.Newf(pgerror.SequenceLimitExceeded,
 			"nextval: reached %s value of sequence %q (%d)", which, q.Name, limit)
 	}
-	if q.Base = value; n.decimal {
+	q.Base = value
+	if n.decimal {
 		return types.Decimal(types.NumericFromInt(value)), nil
 	}
 	return types.Int(value), nil

@@ -108,7 +108,7 @@ func (env *Env) checkRoleChange(ctx context.Context, r *catalog.Role, options ma
 	denied := notPermitted("permission denied to alter role")
 	err := env.auth.requireManager(ctx, r, "alter")
 	switch {
-	case pgerror.Code(err) != pgerror.InsufficientPrivilege || !r.Superuser && has("superuser"):
+	case pgerror.Code(err) != pgerror.InsufficientPrivilege || (!r.Superuser && has("superuser")):
 	case r.Superuser || len(options) > 1 || !has("password"):
 		return err
 	case r.Name == env.auth.user:
@@ -197,7 +197,8 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 	if n.Settings == nil {
 		n.Settings = map[catalog.ID]catalog.Settings{}
 	}
-	if n.Settings[database] = settings; len(settings) == 0 {
+	n.Settings[database] = settings
+	if len(settings) == 0 {
 		delete(n.Settings, database)
 	}
 	return env.catalog.Write(ctx, n)

@@ -54,7 +54,7 @@ func (c *tableChange) checkExpiry() error {
 // requireParentsExpiry returns error 42P16 if a partitioned table has a TTL that its partition does not share.
 func requireParentsExpiry(parent, partition *catalog.Table) error {
 	want, own := parent.Expiry(), partition.Expiry()
-	if want == nil || own != nil && own.TTL == want.TTL && own.Column == partition.ColumnLike(parent, want.Column) {
+	if want == nil || (own != nil && own.TTL == want.TTL && own.Column == partition.ColumnLike(parent, want.Column)) {
 		return nil
 	}
 	return invalidTable("partition %q must have the same %s and %s as its parent %q", partition.Name,
@@ -142,7 +142,8 @@ func (env *Env) deleteExpiredPages(ctx context.Context, t *catalog.Table, separa
 		} else {
 			err = page(ctx, env.tx.kv)
 		}
-		if total, from = total+deleted, next; err != nil || from == nil {
+		total, from = total+deleted, next
+		if err != nil || from == nil {
 			return total, err
 		}
 	}

@@ -177,7 +177,7 @@ type fieldDifference struct {
 func compareFields(before, after *types.T) (d fieldDifference) {
 	for _, f := range before.Fields {
 		i := slices.IndexFunc(after.Fields, func(g types.Field) bool { return g.ID == f.ID })
-		d.retyped = d.retyped || i >= 0 && catalog.StoredTypeOf(f.Type) != catalog.StoredTypeOf(after.Fields[i].Type)
+		d.retyped = d.retyped || (i >= 0 && catalog.StoredTypeOf(f.Type) != catalog.StoredTypeOf(after.Fields[i].Type))
 	}
 	d.reshaped = !slices.EqualFunc(before.Fields, after.Fields, func(f, g types.Field) bool { return f.ID == g.ID })
 	return d
@@ -222,7 +222,8 @@ func (env *Env) rewriteValues(ctx context.Context, t *catalog.Table, oldTypes *c
 			continue
 		}
 		from, to := oldTypes.Current(c.Type), env.catalog.TypeSet().Current(c.Type)
-		if a.old.Columns[i].Type, c.Type = from, to; c.Computed != "" {
+		a.old.Columns[i].Type, c.Type = from, to
+		if c.Computed != "" {
 			continue // The rewrite evaluates index expressions again.
 		}
 		value := plan.InternalCall("conform", 'i', to, []plan.Scalar{&plan.Variable{ID: plan.ColumnID(c.ID), T: from}},

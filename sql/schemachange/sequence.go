@@ -206,7 +206,8 @@ func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, isNew, resetMin
 	case resetMax:
 		q.Max = high
 	case isNew || c.maximum != nil:
-		if q.Max = high; q.Increment < 0 {
+		q.Max = high
+		if q.Increment < 0 {
 			q.Max = -1
 		}
 	}
@@ -216,7 +217,8 @@ func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, isNew, resetMin
 	case resetMin:
 		q.Min = low
 	case isNew || c.minimum != nil:
-		if q.Min = 1; q.Increment < 0 {
+		q.Min = 1
+		if q.Increment < 0 {
 			q.Min = low
 		}
 	}

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -270,7 +269,10 @@ func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err erro
 // applyParameters checks the storage parameters that refer to the columns of a new or changed table, and makes them
 // take effect.
 func (c *tableChange) applyParameters(ctx context.Context) error {
-	if err := cmp.Or(c.checkExpiry(), c.resolveTenant()); err != nil || !c.table.IsPartition() {
+	if err := c.checkExpiry(); err != nil {
+		return err
+	}
+	if err := c.resolveTenant(); err != nil || !c.table.IsPartition() {
 		return err
 	}
 	parent, err := c.env.catalog.TableByID(ctx, c.table.Parents[0])

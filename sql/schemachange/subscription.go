@@ -39,8 +39,10 @@ func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscrip
 	case env.catalog.CurrentDatabase().SubscriptionNamed(s.Name) != nil:
 		return duplicateSubscription(s.Name)
 	}
-	err = cmp.Or(subscription.CheckConnection(d.Connection), checkDistinctPublications(d.Publications))
-	if err != nil {
+	if err := subscription.CheckConnection(d.Connection); err != nil {
+		return err
+	}
+	if err := checkDistinctPublications(d.Publications); err != nil {
 		return err
 	}
 	if d.OID, err = env.catalog.NewID(ctx); err != nil {

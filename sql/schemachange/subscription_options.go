@@ -79,18 +79,21 @@ func (s *subscriptionOptions) setValue(d *catalog.Subscription, o parser.Option)
 		d.Slot = o.Value
 		return checkSubscriptionSlot(d.Slot)
 	case o.Name == "origin":
-		if d.MultiLeader = value == "none"; value != "none" && value != "any" {
+		d.MultiLeader = value == "none"
+		if value != "none" && value != "any" {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized origin value: %q", o.Value)
 		}
 	case o.Name == "synchronous_commit":
 		const levels = "local remote_write remote_apply on off true false yes no 1 0"
-		if d.SynchronousCommit = o.Value; !slices.Contains(strings.Fields(levels), value) {
+		d.SynchronousCommit = o.Value
+		if !slices.Contains(strings.Fields(levels), value) {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter %q: %q", o.Name, o.Value).
 				WithHint("Available values: local, remote_write, remote_apply, on, off.")
 		}
 	case o.Name == "lsn" && o.Value != "none":
 		lsn, err := types.Parse(&types.Context{}, types.PgLSN, o.Value)
-		if s.skip = subscription.LSN(lsn.I); err == nil && s.skip == 0 {
+		s.skip = subscription.LSN(lsn.I)
+		if err == nil && s.skip == 0 {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "invalid WAL location (LSN): %s", o.Value)
 		}
 		return err

@@ -149,5 +149,8 @@ func (env *Env) moveAll(ctx context.Context, s *parser.MoveAll) error {
 			return err
 		}
 	}
-	return cmp.Or(checkTablespace(s.From), checkTablespace(s.To))
+	if err := checkTablespace(s.From); err != nil {
+		return err
+	}
+	return checkTablespace(s.To)
 }

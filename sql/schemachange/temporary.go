@@ -177,7 +177,7 @@ func (env *Env) deleteEntries(ctx context.Context, span kvpb.Span) (deleted int6
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: rest.Key, EndKey: rest.EndKey}},
 			MaxKeys:  clearRows, TargetBytes: 1 << 20,
 		})
-		if err != nil || len(responses[0].Rows) == 0 && responses[0].Resume == nil {
+		if err != nil || (len(responses[0].Rows) == 0 && responses[0].Resume == nil) {
 			return deleted, err
 		}
 		var batch txn.Batch

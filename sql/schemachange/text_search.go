@@ -84,7 +84,13 @@ func (env *Env) findTextSearchObject(ctx context.Context, n parser.ObjectName) (
 	}
 	d, err := catalog.DefinitionTaking(ctx, env.catalog, kind, nameOf(n.Name))
 	if d == nil {
-		return object{}, cmp.Or(err, env.requireSchemaOf(ctx, n.Name), missing)
+		if err != nil {
+			return object{}, err
+		}
+		if err := env.requireSchemaOf(ctx, n.Name); err != nil {
+			return object{}, err
+		}
+		return object{}, missing
 	}
 	return objectOf(d), nil
 }
@@ -95,7 +101,7 @@ func (env *Env) findDictionaryTemplate(ctx context.Context, name parser.TableNam
 		if e := types.OID(t).Extension(); e != nil {
 			_, visible, err = catalog.ExtensionPosition(ctx, env.catalog, e, name.Schema)
 		}
-		if visible && t.String() == name.Name || err != nil {
+		if (visible && t.String() == name.Name) || err != nil {
 			return t, err
 		}
 	}

@@ -108,7 +108,7 @@ var firings = map[parser.AlterCommandKind]catalog.Firing{
 func (a *alteration) setFiring(c *parser.AlterCommand) error {
 	t, found := a.table, false
 	for _, k := range t.KeyTriggers() {
-		if c.UserTriggers || c.Name != "" && c.Name != k.Name {
+		if c.UserTriggers || (c.Name != "" && c.Name != k.Name) {
 			continue
 		}
 		if !a.env.auth.rights.Superuser() {

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -128,7 +127,10 @@ func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, s *par
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(env.audit(n, catalog.WriteAccess), env.assignNewIndexIDs(ctx, n, nil)); err != nil {
+		if err := env.audit(n, catalog.WriteAccess); err != nil {
+			return err
+		}
+		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
 			return err
 		}
 		n.Truncations, n.TruncatedWith = n.Truncations+1, options

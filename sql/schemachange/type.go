@@ -100,7 +100,7 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 	if err := refuseRowType(t); err != nil {
 		return err
 	}
-	if t.Form == catalog.MultirangeForm || t.Form == catalog.RangeForm && schema != nil {
+	if t.Form == catalog.MultirangeForm || (t.Form == catalog.RangeForm && schema != nil) {
 		return pgerror.Unsupported("renaming a multirange type, or moving a range or multirange type to another schema")
 	}
 	return env.storeTypeAs(ctx, t, name, schema)

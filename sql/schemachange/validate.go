@@ -153,7 +153,8 @@ func (env *Env) newKeyMatcher(
 		for _, row := range rows {
 			nulls := 0
 			for i, id := range f.Columns {
-				if values[i] = row[id-1]; values[i].Null {
+				values[i] = row[id-1]
+				if values[i].Null {
 					nulls++
 				}
 			}
@@ -178,8 +179,8 @@ func (env *Env) newKeyMatcher(
 			if key == nil && !matched {
 				return violated(row)
 			}
-			if n := len(asking); key == nil || found.has(key[prefix:]) || n > 0 &&
-				bytes.Equal(batch.Requests[n-1].Key, key) {
+			if n := len(asking); key == nil || found.has(key[prefix:]) || (n > 0 &&
+				bytes.Equal(batch.Requests[n-1].Key, key)) {
 				continue
 			}
 			asking = append(asking, row)

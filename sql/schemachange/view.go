@@ -55,7 +55,10 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a view", s.Name.Name)
 	}
-	if err := cmp.Or(env.auth.requireOwner(previous), env.checkReplaced(ctx, previous)); err != nil {
+	if err := env.auth.requireOwner(previous); err != nil {
+		return err
+	}
+	if err := env.checkReplaced(ctx, previous); err != nil {
 		return err
 	}
 	if previous.Graph && !v.Graph {
@@ -114,7 +117,8 @@ func (env *Env) setViewDefault(ctx context.Context, id catalog.ID, c *parser.Alt
 	if column == nil {
 		return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, v.Name)
 	}
-	if column.Default = ""; c.Kind == parser.SetColumnDefault {
+	column.Default = ""
+	if c.Kind == parser.SetColumnDefault {
 		if column.Default, err = env.bindDefault(ctx, table, column, c.Default); err != nil {
 			return err
 		}
@@ -201,7 +205,10 @@ func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []p
 	for _, o := range options {
 		if o.Name != "check_option" {
 			others = append(others, o)
-		} else if v.Check = strings.ToLower(o.Value); v.Check != "local" && v.Check != "cascaded" {
+			continue
+		}
+		v.Check = strings.ToLower(o.Value)
+		if v.Check != "local" && v.Check != "cascaded" {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for enum option \"check_option\": %s",
 				o.Value).WithDetail("Valid values are \"local\" and \"cascaded\".")
 		}

@@ -24,7 +24,7 @@ func (v *Service) dueMaintenance(
 ) (t *catalog.Table, untrained []*catalog.Index, vacuum bool, _ error) {
 	t = v.node.Catalog.Table(id)
 	isVector := func(ix catalog.Index) bool { return access.MethodOf(&ix).IsVector() }
-	if t == nil || !t.AnalyzesAutomatically() || !usesSegments(t) && !slices.ContainsFunc(t.Indexes, isVector) {
+	if t == nil || !t.AnalyzesAutomatically() || (!usesSegments(t) && !slices.ContainsFunc(t.Indexes, isVector)) {
 		return nil, nil, false, nil
 	}
 	counters, err := v.node.Catalog.ReadRowCounters(ctx, id)

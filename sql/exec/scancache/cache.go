@@ -103,7 +103,7 @@ func (c *Cache) Add(s *Segment) {
 	defer c.mu.Unlock()
 	all := *c.segments.Load()
 	i := position(all, s.Span.Key)
-	if i < len(all) && bytes.Compare(all[i].Span.Key, s.Span.EndKey) < 0 || !c.admits(s.size()) {
+	if (i < len(all) && bytes.Compare(all[i].Span.Key, s.Span.EndKey) < 0) || !c.admits(s.size()) {
 		return
 	}
 	s.Touch()
@@ -142,7 +142,7 @@ func (c *Cache) MarkSparse(span kvpb.Span) {
 func (c *Cache) expire() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.removeLocked(func(s *Segment) bool { return s.idle() >= expiresAfter || s.Changed && s.idle() >= changedFor })
+	c.removeLocked(func(s *Segment) bool { return s.idle() >= expiresAfter || (s.Changed && s.idle() >= changedFor) })
 	if c.expiry != nil {
 		c.expiry.Reset(changedFor)
 	}

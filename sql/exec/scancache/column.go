@@ -157,12 +157,13 @@ func (b *columnBuilder) add(v *vector.Vector, n int) bool {
 			value = int64(math.Float64bits(v.Floats[i]))
 		case v.Type.Family == types.DecimalFamily:
 			d := v.Decimals[i]
-			if d.Scale == vector.Large || b.scale >= 0 && d.Scale != b.scale {
+			if d.Scale == vector.Large || (b.scale >= 0 && d.Scale != b.scale) {
 				return false
 			}
 			value, b.scale = d.Coefficient, d.Scale
 		case v.Type.Family == types.BytesFamily:
-			if value = b.code(v.Strings[i]); value < 0 {
+			value = b.code(v.Strings[i])
+			if value < 0 {
 				return false
 			}
 		default:

@@ -189,7 +189,7 @@ func (s *Segment) Search(key []byte, from int) int {
 		return s.Len()
 	}
 	h := head(rest)
-	less := func(i int) bool { return s.heads[i] < h || s.heads[i] == h && bytes.Compare(s.Key(i), key) < 0 }
+	less := func(i int) bool { return s.heads[i] < h || (s.heads[i] == h && bytes.Compare(s.Key(i), key) < 0) }
 	low, high := from, from
 	for step := 1; high < s.Len() && less(high); step *= 4 {
 		low, high = high+1, high+step

@@ -196,9 +196,17 @@ func (r *archiver) closeWriter() {
 	r.writer = nil
 }
 
+// refresh reads the schedule again and derives the key of its backups.
+func (r *archiver) refresh(ctx context.Context) error {
+	if err := r.update(ctx, nil); err != nil {
+		return err
+	}
+	return r.unlock()
+}
+
 // advance moves the end of the archive: to the end of a backup that has overtaken it, or else by one segment.
 func (r *archiver) advance(ctx context.Context) error {
-	if err := cmp.Or(r.update(ctx, nil), r.unlock()); err != nil {
+	if err := r.refresh(ctx); err != nil {
 		return err
 	}
 	state, last := r.schedule.Archive, r.schedule.Last

@@ -158,7 +158,7 @@ func (s *Service) planContinuation(
 		return plan, s.planData(ctx, job, plan, nil, 0)
 	}
 	old := r.FullEvery > 0 && chain[0].End.Add(r.FullEvery).LessEq(m.End)
-	if r.Mode == Full || r.Mode == Auto && (old || len(chain) >= maxChain) {
+	if r.Mode == Full || (r.Mode == Auto && (old || len(chain) >= maxChain)) {
 		return plan, s.planData(ctx, job, plan, nil, 0)
 	}
 	contents, err := a.ReadChain(ctx, chain)

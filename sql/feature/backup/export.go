@@ -139,7 +139,8 @@ func exportParts(ctx context.Context, job *jobs.Job, plan *backupPlan, to access
 				job.Advance(min(left, f.Bytes), f.Bytes)
 				left -= min(left, f.Bytes)
 			}
-			if files[i] = part.Files; len(part.Reads) == 0 {
+			files[i] = part.Files
+			if len(part.Reads) == 0 {
 				job.Advance(left, 0)
 				return nil
 			}

@@ -107,7 +107,8 @@ func (h *history) visible(span kvpb.Span, at hlc.Timestamp) (rows []kvpb.KeyValu
 	var decided []byte
 	for _, v := range h.in(span) {
 		if v.Timestamp.LessEq(at) && !bytes.Equal(v.Key, decided) {
-			if decided = v.Key; v.Value != nil {
+			decided = v.Key
+			if v.Value != nil {
 				rows = append(rows, v)
 			}
 		}
@@ -165,7 +166,7 @@ func (s temporarySchemas) add(all ...catalog.Descriptor) {
 // has reports whether d is one of the schemas, or a relation in one.
 func (s temporarySchemas) has(d catalog.Descriptor) bool {
 	r, ok := d.(catalog.Relation)
-	return ok && s[r.SchemaOf()] || s[d.Head().ID]
+	return (ok && s[r.SchemaOf()]) || s[d.Head().ID]
 }
 
 // narrow removes the descriptors that are temporary or not selected. Unless the whole cluster is selected, it also

@@ -217,7 +217,8 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 
 // count records a pair, which is a row of a table unless that is 0.
 func (r *ingestResult) count(table catalog.ID, size int) {
-	if r.Bytes += int64(size); table == 0 {
+	r.Bytes += int64(size)
+	if table == 0 {
 		return
 	}
 	if len(r.Rows) == 0 || r.Rows[len(r.Rows)-1].Table != table {

@@ -91,8 +91,13 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 		p.Notes = append(p.Notes, fmt.Sprintf("Timeline %s was used, which continues %s after a restart or in a copy. "+
 			"To leave it out, restore an earlier time.", m.Timeline(), r.Timeline))
 	}
-	_, err = a.Unlock(m, r.Passphrase)
-	if err := cmp.Or(m.CheckVersion(s.node.DB.Version()), err, p.complete(m)); err != nil {
+	if err := m.CheckVersion(s.node.DB.Version()); err != nil {
+		return 0, err
+	}
+	if _, err := a.Unlock(m, r.Passphrase); err != nil {
+		return 0, err
+	}
+	if err := p.complete(m); err != nil {
 		return 0, err
 	}
 	if last := listing[len(listing)-1].ID; r.At.IsEmpty() && last != m.ID && !m.Continuous {
@@ -147,7 +152,7 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 			return err
 		}
 		err = s.restoreFrom(ctx, job, &p, set)
-		lacksFile := objectstore.IsMissing(err) || err != nil && pgerror.Code(err) == pgerror.DataCorrupted
+		lacksFile := objectstore.IsMissing(err) || (err != nil && pgerror.Code(err) == pgerror.DataCorrupted)
 		if !lacksFile || !p.isReplaced(ctx, set) {
 			return err
 		}

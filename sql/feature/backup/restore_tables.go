@@ -182,7 +182,7 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 	for _, part := range p.source.Dependencies(d) {
 		_, isDefinition := d.(catalog.Definition)
 		isType := part.Kind() == catalog.TypeKind || part.Kind().Catalog() == catalog.PgClass
-		if part.Kind() == catalog.SchemaKind || isDefinition && isType {
+		if part.Kind() == catalog.SchemaKind || (isDefinition && isType) {
 			if err := p.reuseOrCreate(part); err != nil || oids[id] != 0 {
 				return err
 			}

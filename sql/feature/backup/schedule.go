@@ -164,8 +164,10 @@ func (s *Service) CreateSchedule(ctx context.Context, x *catalog.Transaction, c 
 func (s *Service) ResumeSchedule(ctx context.Context, x *catalog.Transaction, name string, to Source) error {
 	c, err := lockSchedule(ctx, x.Txn(), name)
 	switch {
-	case err != nil || c == nil:
-		return cmp.Or(err, errNoSchedule(name))
+	case err != nil:
+		return err
+	case c == nil:
+		return errNoSchedule(name)
 	case !c.IsPaused():
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup schedule %q is not paused", name)
 	case c.Encrypted && to.Passphrase == "":
@@ -337,14 +339,15 @@ func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a arc
 	return s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
 		c, err := lockSchedule(ctx, t, r.Schedule)
 		switch {
-		case err != nil || c != nil && c.Running != job:
+		case err != nil || (c != nil && c.Running != job):
 			return err
 		case c == nil: // The job may have renewed the protection after the schedule was dropped.
 			_, err := t.Send(ctx,
 				&txn.Batch{Requests: []kvpb.Request{retention.ReleaseRequest(scheduleProtector(r.Schedule))}})
 			return err
 		}
-		if c.Running, c.LastError = 0, ""; failure != nil {
+		c.Running, c.LastError = 0, ""
+		if failure != nil {
 			c.LastError = failure.Error()
 		}
 		if succeeded {
@@ -413,7 +416,7 @@ func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) erro
 		}
 	}
 	listing = slices.DeleteFunc(listing, func(e archive.Entry) bool {
-		return slices.Contains(expired, e.ID) || e.Manifest != nil && slices.Contains(expired, e.Manifest.Parent)
+		return slices.Contains(expired, e.ID) || (e.Manifest != nil && slices.Contains(expired, e.Manifest.Parent))
 	})
 	err = s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
 		return recordCoverage(ctx, t, a.Store.String(), listing)

@@ -171,7 +171,7 @@ func (w *segmentWriter) addSchemaChanges(
 	}
 	if err := w.addEarlierVersions(h, m.Start, func(d catalog.Descriptor) bool {
 		enters := during.hasData(d) && !w.selection.hasData(d)
-		return c.WholeCatalog || ids[d.Head().ID] || enters || withPackages && d.Kind() == catalog.ExtensionKind
+		return c.WholeCatalog || ids[d.Head().ID] || enters || (withPackages && d.Kind() == catalog.ExtensionKind)
 	}); err != nil {
 		return err
 	}

@@ -56,7 +56,10 @@ func (h *history) addCounter(ctx context.Context, q *catalog.Sequence, start hlc
 func (h *history) addSequences(ctx context.Context, start hlc.Timestamp) (counters []kvpb.KeyValue, _ error) {
 	db := h.service.node.DB
 	byKey, err := h.sequences()
-	if err := cmp.Or(err, db.PassBarrier(ctx)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := db.PassBarrier(ctx); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {

@@ -95,7 +95,8 @@ func backupRequest(s feature.Session, a *feature.Arguments) Request {
 
 func startBackup(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
 	r := backupRequest(s, a)
-	if r.Mode, r.KeepHistory = cmp.Or(Mode(a.Text("mode")), r.Mode), a.Duration("keep_history"); a.Err != nil {
+	r.Mode, r.KeepHistory = cmp.Or(Mode(a.Text("mode")), r.Mode), a.Duration("keep_history")
+	if a.Err != nil {
 		return types.DNull, a.Err
 	}
 	id, err := serviceOf(s).Backup(ctx, s.Transaction(), s.CurrentUser(), &r)

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +31,7 @@ func (r *archiver) keepUp(ctx context.Context) error {
 // upkeep checks that the end of the archive can be restored, and then consolidates it.
 func (r *archiver) upkeep(ctx context.Context) error {
 	defer r.closeWriter()
-	if err := cmp.Or(r.update(ctx, nil), r.unlock()); err != nil || r.schedule.Last.ID == "" {
+	if err := r.refresh(ctx); err != nil || r.schedule.Last.ID == "" {
 		return err
 	}
 	own, err := r.examine(ctx)

@@ -155,7 +155,8 @@ func (r *Request) checkTables(s *rowfeed.Schema) error {
 func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, r *Request) (int64, error) {
 	r.Format, r.KeepHistory = cmp.Or(r.Format, JSON), cmp.Or(r.KeepHistory, DefaultKeepHistory)
 	if r.Interval == 0 {
-		if r.Interval = time.Second; writesFiles(r.Sink) {
+		r.Interval = time.Second
+		if writesFiles(r.Sink) {
 			r.Interval = 10 * time.Second
 		}
 	}
@@ -173,12 +174,16 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}
 	schema, err := s.node.Changes.Load(ctx, r.scope(), r.Start)
 	if err == nil {
-		err = cmp.Or(r.checkTables(schema), schema.PushWriters(ctx))
+		err = r.checkTables(schema)
+	}
+	if err == nil {
+		err = schema.PushWriters(ctx)
 	}
 	if err != nil {
 		return 0, err
 	}
-	if r.Protected = rowfeed.Protected(r.Database, r.Tables); slices.ContainsFunc(r.Tables, func(id catalog.ID) bool {
+	r.Protected = rowfeed.Protected(r.Database, r.Tables)
+	if slices.ContainsFunc(r.Tables, func(id catalog.ID) bool {
 		t, _ := schema.Get(id).(*catalog.Table)
 		return t == nil || t.IsPartitioned()
 	}) {

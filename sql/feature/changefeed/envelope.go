@@ -97,7 +97,8 @@ func (e *encoder) row(c *rowfeed.Change, key []byte) *message {
 	}
 	b := m.value
 	if e.request.Envelope == Debezium {
-		if b = append(b, `{"before":`...); c.Op == rowfeed.Delete && before == nil {
+		b = append(b, `{"before":`...)
+		if c.Op == rowfeed.Delete && before == nil {
 			b = append(b, m.key...)
 		} else {
 			b = e.appendRow(b, before, c.Table.Positions)
@@ -117,7 +118,8 @@ func (e *encoder) row(c *rowfeed.Change, key []byte) *message {
 // appendHeader begins a message in the native envelope.
 func (e *encoder) appendHeader(b []byte, op string, at hlc.Timestamp) []byte {
 	b = append(append(append(b, `{"op":"`...), op...), `","timestamp":"`...)
-	if b = append(appendTimestamp(b, at), '"'); e.message.table != nil {
+	b = append(appendTimestamp(b, at), '"')
+	if e.message.table != nil {
 		b = append(append(b, `,"table":`...), e.name...)
 	}
 	return b

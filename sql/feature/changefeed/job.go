@@ -168,7 +168,8 @@ func (c *coordinator) noteProblem(err error) {
 	if c.problem == "" && err != nil {
 		c.node.Jobs.ReportRetry(fmt.Sprintf("%s job %d", Kind, c.job.ID), err)
 	}
-	if c.problem = ""; err != nil {
+	c.problem = ""
+	if err != nil {
 		c.problem = err.Error()
 	}
 }
@@ -195,7 +196,10 @@ func (c *coordinator) watch(ctx context.Context) error {
 // begin describes the tables and runs the initial scan.
 func (c *coordinator) begin(ctx context.Context, schema *rowfeed.Schema, out *output) error {
 	start := c.request.Start
-	if err := cmp.Or(out.describe(ctx, schema.Tables, start), out.flush(ctx, start)); err != nil {
+	if err := out.describe(ctx, schema.Tables, start); err != nil {
+		return err
+	}
+	if err := out.flush(ctx, start); err != nil {
 		return err
 	}
 	if c.request.InitialScan {
@@ -289,7 +293,8 @@ func isMisplaced(current, ideal map[kvpb.NodeID][]kvpb.Span) bool {
 		for _, span := range spans {
 			here := current[node]
 			i := sort.Search(len(here), func(i int) bool { return bytes.Compare(span.Key, here[i].EndKey) < 0 })
-			if total++; i == len(here) || bytes.Compare(span.Key, here[i].Key) < 0 {
+			total++
+			if i == len(here) || bytes.Compare(span.Key, here[i].Key) < 0 {
 				moved++
 			}
 		}
@@ -333,7 +338,8 @@ func (c *coordinator) follow(
 				return changed, r.err
 			}
 			c.job.Advance(0, r.Bytes)
-			if latest[r.node] = r.report; !r.Changed.IsEmpty() {
+			latest[r.node] = r.report
+			if !r.Changed.IsEmpty() {
 				until.CompareAndSwap(nil, &r.Changed) // The others need not wait for their resolved timestamps.
 			}
 		case <-ctx.Done():
@@ -343,7 +349,7 @@ func (c *coordinator) follow(
 		if all.Done && !all.Changed.IsEmpty() && all.Resolved == all.Changed.Prev() {
 			return all.Changed, nil
 		}
-		if all.Done || since.Less(all.Resolved) && time.Since(stored) >= c.request.Interval/2 {
+		if all.Done || (since.Less(all.Resolved) && time.Since(stored) >= c.request.Interval/2) {
 			since, stored = all.Resolved, time.Now()
 			if err := c.checkpoint(ctx, schema, out, since); err != nil || all.Done {
 				return changed, err
@@ -352,7 +358,8 @@ func (c *coordinator) follow(
 			c.noteProblem(errors.New(all.Problem))
 		}
 		if time.Since(placed) > placementInterval {
-			if placed = time.Now(); isMisplaced(assigned, c.assign(ctx, schema)) {
+			placed = time.Now()
+			if isMisplaced(assigned, c.assign(ctx, schema)) {
 				until.CompareAndSwap(nil, new(c.node.DB.Clock().Now()))
 			}
 		}

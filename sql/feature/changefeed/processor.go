@@ -140,7 +140,8 @@ func (p *processor) update(change func()) {
 func (p *processor) noteProblem(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.report.Problem = ""; err != nil {
+	p.report.Problem = ""
+	if err != nil {
 		p.report.Problem = err.Error()
 	}
 }
@@ -199,7 +200,8 @@ func (s *Service) process(ctx context.Context, p *processor, t *task) (changed h
 			return p.until
 		},
 		OnResolved: func(_ context.Context, at hlc.Timestamp) error {
-			if resolved = at; time.Since(flushed) < t.Request.Interval-interval/2 {
+			resolved = at
+			if time.Since(flushed) < t.Request.Interval-interval/2 {
 				return nil
 			}
 			flushed = time.Now()
@@ -229,7 +231,8 @@ func (s *Service) scan(ctx context.Context, r *Request, e *txn.Export) (*report,
 			err = schema.Scan(ctx, e, out.rows(ctx))
 		}
 	}
-	if done.Rest = *e; err == nil {
+	done.Rest = *e
+	if err == nil {
 		err = out.flush(ctx, r.Start)
 	}
 	p.mu.Lock()

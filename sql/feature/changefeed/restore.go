@@ -53,7 +53,9 @@ func Restore(ctx context.Context, r *jobs.Registry, t *txn.Txn, stored []byte, o
 // pauseAgain pauses a restored feed that cairn.resume_job has resumed. If it failed, its definition would be lost.
 func (s *Service) pauseAgain(ctx context.Context, job *jobs.Job) error {
 	const problem = "the changefeed was restored without its sink; start it with cairn.restart_changefeed"
-	return cmp.Or(job.Store(ctx, problemName, problem), s.node.Jobs.Control(ctx, job.ID, jobs.Paused))
+	storeErr := job.Store(ctx, problemName, problem)
+	pauseErr := s.node.Jobs.Control(ctx, job.ID, jobs.Paused) // The feed is paused even if the reason is not stored.
+	return cmp.Or(storeErr, pauseErr)
 }
 
 // restartChangefeed replaces a feed by one with the same options that begins with an initial scan. The error is 42809

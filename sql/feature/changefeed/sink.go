@@ -1,7 +1,6 @@
 package changefeed
 
 import (
-	"cmp"
 	"context"
 	"net"
 	"net/url"
@@ -161,12 +160,18 @@ func (o *output) transition(ctx context.Context, x *rowfeed.Transition) error {
 	at := x.To.At
 	err := o.flush(ctx, at.Prev())
 	for _, t := range x.Removed {
-		err = cmp.Or(err, o.put(ctx, o.encoder.event("drop", t, at), nil))
+		if err == nil {
+			err = o.put(ctx, o.encoder.event("drop", t, at), nil)
+		}
 	}
 	o.use(x.To)
-	err = cmp.Or(err, o.describe(ctx, x.Reshaped, at))
+	if err == nil {
+		err = o.describe(ctx, x.Reshaped, at)
+	}
 	for _, t := range x.Truncated {
-		err = cmp.Or(err, o.put(ctx, o.encoder.event("truncate", t, at), nil))
+		if err == nil {
+			err = o.put(ctx, o.encoder.event("truncate", t, at), nil)
+		}
 	}
 	if err == nil {
 		err = x.Changes(ctx, o.rows(ctx))

@@ -113,7 +113,8 @@ func (f *fileSink) emit(ctx context.Context, m *message, _ []*rowfeed.Table) (er
 		return err
 	}
 	// A buffer may have twice the capacity that it uses. A node that is short of memory writes smaller files.
-	if f.size += int64(len(m.value)); 2*f.size > f.charged {
+	f.size += int64(len(m.value))
+	if 2*f.size > f.charged {
 		more := 2*f.size - f.charged + batchBytes/4
 		if f.size >= fileBytes || f.memory.Grow(more) != nil {
 			return f.flush(ctx, f.above)
@@ -197,7 +198,8 @@ func (f *fileSink) put(ctx context.Context, name string, content []byte) (err er
 	if !f.checked {
 		err = objectstore.CheckShared(ctx, f.store, marker)
 	}
-	if f.checked = err == nil; f.checked {
+	f.checked = err == nil
+	if f.checked {
 		err = f.store.Put(ctx, name, content)
 	}
 	if err != nil {

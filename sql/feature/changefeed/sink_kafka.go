@@ -210,8 +210,10 @@ func (k *kafkaSink) broadcast(ctx context.Context, value []byte, tables []*rowfe
 	})
 	for i := 0; err == nil && i < len(response.Topics); i++ {
 		for _, p := range response.Topics[i].Partitions {
-			err = cmp.Or(err,
-				k.produce(ctx, &kgo.Record{Topic: *response.Topics[i].Topic, Partition: p.Partition, Value: value}))
+			if err == nil {
+				record := &kgo.Record{Topic: *response.Topics[i].Topic, Partition: p.Partition, Value: value}
+				err = k.produce(ctx, record)
+			}
 		}
 	}
 	return err
@@ -220,7 +222,10 @@ func (k *kafkaSink) broadcast(ctx context.Context, value []byte, tables []*rowfe
 func (k *kafkaSink) send(context.Context) error { return k.failed() }
 
 func (k *kafkaSink) flush(ctx context.Context, _ hlc.Timestamp) error {
-	if err := cmp.Or(k.client.Flush(ctx), k.failed()); err != nil {
+	if err := k.client.Flush(ctx); err != nil {
+		return err
+	}
+	if err := k.failed(); err != nil {
 		return err
 	}
 	k.report(nil)

@@ -38,7 +38,8 @@ func newWebhookSink(u *url.URL, dial dialFunc, report func(error)) *webhookSink 
 }
 
 func (w *webhookSink) emit(ctx context.Context, m *message, _ []*rowfeed.Table) error {
-	if w.body = append(append(w.body, ','), m.value...); len(w.body) < batchBytes {
+	w.body = append(append(w.body, ','), m.value...)
+	if len(w.body) < batchBytes {
 		return nil
 	}
 	return w.send(ctx)

@@ -55,7 +55,8 @@ func changefeedRequest(
 	}
 	r.Before, r.Resolved = a.Flag("before", !native), a.Flag("resolved", native)
 	since, names, columns, filter := a.Text("since"), a.Texts("tables"), a.Texts("columns"), a.Text("filter")
-	if r.InitialScan = a.Flag("initial_scan", false); len(names) != 1 && (columns != nil || filter != "") {
+	r.InitialScan = a.Flag("initial_scan", false)
+	if len(names) != 1 && (columns != nil || filter != "") {
 		a.Refuse("tables", "name exactly one table if columns or filter is given")
 	}
 	if r.Start, err = s.Node().Changes.Present(ctx); cmp.Or(a.Err, err) != nil {
@@ -98,7 +99,8 @@ func resolveFeed(
 			return "", err
 		}
 		get := catalog.GetterOf(ctx, x, &err)
-		if t, _ = get(catalog.ID(id.I)).(*catalog.Table); t == nil || !catalog.IsPermanentTable(t, get) {
+		t, _ = get(catalog.ID(id.I)).(*catalog.Table)
+		if t == nil || !catalog.IsPermanentTable(t, get) {
 			return "", cmp.Or(err, error(pgerror.Newf(pgerror.WrongObjectType, "%q is not a permanent table", name)))
 		}
 		r.Tables = append(r.Tables, t.ID)

@@ -1,7 +1,6 @@
 package changefeed
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -25,14 +24,26 @@ func (s *Service) tail(ctx context.Context, r *Request, deliver func(context.Con
 	}
 	out := s.newOutput(r, &resultSink{deliver: deliver})
 	out.use(schema)
-	err = cmp.Or(r.checkTables(schema), schema.PushWriters(ctx), out.describe(ctx, schema.Tables, r.Start))
+	err = r.checkTables(schema)
+	if err == nil {
+		err = schema.PushWriters(ctx)
+	}
+	if err == nil {
+		err = out.describe(ctx, schema.Tables, r.Start)
+	}
 	for _, span := range schema.Spans() {
 		for e := (txn.Export{Span: span, Until: r.Start}); r.InitialScan && err == nil && !e.Done(); {
 			err = schema.Scan(ctx, &e, out.rows(ctx))
 		}
 	}
 	for err == nil {
-		if err := cmp.Or(out.resolved(ctx, schema, schema.At), out.send(ctx), r.checkTables(schema)); err != nil {
+		if err := out.resolved(ctx, schema, schema.At); err != nil {
+			return err
+		}
+		if err := out.send(ctx); err != nil {
+			return err
+		}
+		if err := r.checkTables(schema); err != nil {
 			return err
 		}
 		schema, err = tailSchema(ctx, schema, out)
@@ -64,7 +75,8 @@ type resultSink struct {
 }
 
 func (r *resultSink) emit(ctx context.Context, m *message, _ []*rowfeed.Table) error {
-	if r.messages, r.size = append(r.messages, string(m.value)), r.size+len(m.value); r.size < batchBytes {
+	r.messages, r.size = append(r.messages, string(m.value)), r.size+len(m.value)
+	if r.size < batchBytes {
 		return nil
 	}
 	return r.send(ctx)
@@ -72,7 +84,8 @@ func (r *resultSink) emit(ctx context.Context, m *message, _ []*rowfeed.Table) e
 
 func (r *resultSink) send(ctx context.Context) error {
 	messages := r.messages
-	if r.messages, r.size = nil, 0; len(messages) == 0 {
+	r.messages, r.size = nil, 0
+	if len(messages) == 0 {
 		return nil
 	}
 	return r.deliver(ctx, messages)

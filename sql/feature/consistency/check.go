@@ -125,7 +125,10 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 			return err
 		}
 	}
-	return cmp.Or(tc.failure, tc.checkChunks(ctx))
+	if tc.failure != nil {
+		return tc.failure
+	}
+	return tc.checkChunks(ctx)
 }
 
 // checkChunks reports the large values to which no row refers. The missing ones have made their rows unreadable.

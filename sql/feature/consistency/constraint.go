@@ -260,7 +260,7 @@ func (x *constraintCheck) checkReferences(ctx context.Context, f *foreignKey, ro
 	referencing := map[string][][]types.Datum{}
 	for _, row := range rows {
 		present := slices.DeleteFunc(valuesOf(row, f.Columns), func(d types.Datum) bool { return d.Null })
-		if len(present) == 0 || len(present) < len(f.Columns) && !f.MatchFull {
+		if len(present) == 0 || (len(present) < len(f.Columns) && !f.MatchFull) {
 			continue
 		}
 		var key []byte

@@ -133,7 +133,7 @@ func (x *invertedCheck) findMissing(ctx context.Context, rows [][]types.Datum, f
 					cause)
 			}
 		}
-		if err == nil && (len(keys) >= batchPairs || i == len(rows)-1 && len(keys) > 0) {
+		if err == nil && (len(keys) >= batchPairs || (i == len(rows)-1 && len(keys) > 0)) {
 			err = x.compareEntries(ctx, keys, values, owners)
 			keys, values, owners = nil, nil, nil
 		}

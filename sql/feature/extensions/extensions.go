@@ -135,8 +135,11 @@ func updatePaths(c *types.Context, arguments []types.Datum) (types.RowSource, er
 		return nil, err
 	}
 	p, err := s.Transaction().Package(c.Ctx, name, kvpb.LockNone)
-	if err != nil || p == nil {
-		return nil, cmp.Or(err, catalog.UnavailableExtension(name))
+	if err != nil {
+		return nil, err
+	}
+	if p == nil {
+		return nil, catalog.UnavailableExtension(name)
 	}
 	return &pathRows{of: p, versions: p.Versions()}, nil
 }

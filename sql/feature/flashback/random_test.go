@@ -207,7 +207,8 @@ func runRandom(t *testing.T, seed uint64, outcomes map[string]int) {
 		}
 		got := stateOf(t, c)
 		for name, want := range states[to] {
-			if (whole || slices.Contains(named, name)) && got[name] != want || whole && len(got) != len(states[to]) {
+			restored := whole || slices.Contains(named, name)
+			if (restored && got[name] != want) || (whole && len(got) != len(states[to])) {
 				t.Fatalf("%q is\n%s\ninstead of\n%s", name, got[name], want)
 			}
 		}

@@ -73,7 +73,7 @@ func relationContents(ctx context.Context, s feature.Session, a *feature.Argumen
 	if method.Null {
 		wrongKind = pgerror.FeatureNotSupported
 		r, err := s.Transaction().Unlocked().RelationByID(ctx, catalog.ID(a.Get("relation").I))
-		if t, ok := r.(*catalog.Table); err != nil || ok && t.IsVirtual() && !t.IsSystemView() {
+		if t, ok := r.(*catalog.Table); err != nil || (ok && t.IsVirtual() && !t.IsSystemView()) {
 			return feature.RowList{{types.DNull, types.Int(0)}}, err
 		}
 	}

@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -143,7 +142,10 @@ func (s *Service) planExport(
 	ctx context.Context, job *jobs.Job, r *Request, store objectstore.Store,
 ) (*exportPlan, error) {
 	db := s.node.DB
-	if err := cmp.Or(requireEmpty(ctx, store, startedMarker(job.ID)), db.PassBarrier(ctx)); err != nil {
+	if err := requireEmpty(ctx, store, startedMarker(job.ID)); err != nil {
+		return nil, err
+	}
+	if err := db.PassBarrier(ctx); err != nil {
 		return nil, err
 	}
 	plan := &exportPlan{At: db.Clock().Now()}

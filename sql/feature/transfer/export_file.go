@@ -48,7 +48,8 @@ type fileWriter struct {
 
 func (w *fileWriter) begin() (err error) {
 	w.file.Reset()
-	if w.size = 0; w.request.Format == Parquet {
+	w.size = 0
+	if w.request.Format == Parquet {
 		w.encoder, err = parquetio.NewWriter(w.env.Types, &w.file, w.names, w.types)
 		return err
 	}
@@ -179,7 +180,8 @@ func (s *Service) exportFile(ctx context.Context, t *exportTask) (*exportPart, e
 			}
 			rows := exportedRows{expiry: table.Expiry(), now: session.CopyEnv().Types.ExpiryTime}
 			if rows.expiry != nil {
-				if rows.ttlColumn = slices.Index(ids, rows.expiry.Column); rows.ttlColumn < 0 {
+				rows.ttlColumn = slices.Index(ids, rows.expiry.Column)
+				if rows.ttlColumn < 0 {
 					rows.ttlColumn, ids = len(ids), append(ids, rows.expiry.Column)
 				}
 			}

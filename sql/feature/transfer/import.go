@@ -38,7 +38,7 @@ func (r *Request) findFiles(ctx context.Context, location objectstore.Store) (*i
 	isLocation := func(e objectstore.Entry) bool { return e.IsDirectory && e.Name == pattern }
 	// The credentials may be limited to the directory itself.
 	if pattern == "" || slices.ContainsFunc(entries, isLocation) ||
-		err != nil && pgerror.Code(err) == pgerror.InsufficientPrivilege {
+		(err != nil && pgerror.Code(err) == pgerror.InsufficientPrivilege) {
 		in, pattern = &inputFiles{store: location}, "[^._]*"
 		entries, err = location.List(ctx, "")
 	}
@@ -60,7 +60,8 @@ func (r *Request) findFiles(ctx context.Context, location objectstore.Store) (*i
 		return nil, pgerror.Newf(pgerror.UndefinedFile, "there are no files at %s", location)
 	}
 	if r.Format == "" {
-		if r.Format = CSV; strings.HasSuffix(in.files[0].Name, "."+Parquet) {
+		r.Format = CSV
+		if strings.HasSuffix(in.files[0].Name, "."+Parquet) {
 			r.Format = Parquet
 		}
 	}

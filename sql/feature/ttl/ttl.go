@@ -254,7 +254,8 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 		}
 		if next == nil {
 			s.passes.Add(1)
-			if status.Finished = s.now(); status.Failed.Before(status.Started) {
+			status.Finished = s.now()
+			if status.Failed.Before(status.Started) {
 				status.Error, status.Failures = "", 0
 			}
 		}

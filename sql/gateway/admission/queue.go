@@ -120,7 +120,8 @@ func (q *queue) adjust(runnable int) {
 func (q *queue) grant() {
 	for !q.full() && q.waiters.Len() > 0 {
 		next := q.waiters.Front()
-		if q.turns++; q.impatient() && q.turns%oldestTurn != 0 {
+		q.turns++
+		if q.impatient() && q.turns%oldestTurn != 0 {
 			next = q.waiters.Back()
 		}
 		w := q.waiters.Remove(next).(*waiter)

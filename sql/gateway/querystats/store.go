@@ -109,7 +109,7 @@ func Merge(all []Statement) (merged []Statement) {
 		m := &merged[i]
 		m.add(&s.Totals)
 		m.Text = min(m.Text, s.Text) // The spelling must not depend on the order in which the nodes answer.
-		if m.First.IsZero() || !s.First.IsZero() && s.First.Before(m.First) {
+		if m.First.IsZero() || (!s.First.IsZero() && s.First.Before(m.First)) {
 			m.First = s.First
 		}
 		if s.Last.After(m.Last) {
@@ -220,13 +220,14 @@ func (s *Store) SetPlan(k Key, plan string) {
 // shrinkLocked evicts entries until at most limit remain and their texts fit. It evicts a tenth at a time, because
 // choosing them takes a sort.
 func (s *Store) shrinkLocked(limit int) {
-	for len(s.entries) > limit || s.bytes > maxTextBytes && len(s.entries) > 0 {
+	for len(s.entries) > limit || (s.bytes > maxTextBytes && len(s.entries) > 0) {
 		s.info.Evictions++
 		byUsage := slices.SortedFunc(maps.Values(s.entries), func(a, b *entry) int {
 			return cmp.Compare(a.usage, b.usage)
 		})
 		for i, e := range byUsage {
-			if e.usage *= 0.98; i <= len(byUsage)/10 {
+			e.usage *= 0.98
+			if i <= len(byUsage)/10 {
 				s.removeLocked(e)
 			}
 		}

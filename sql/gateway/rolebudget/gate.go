@@ -26,7 +26,7 @@ type gate struct {
 
 // hasRoom lets urgent statements take the places of the blocked ones, whose locks they may be holding.
 func (g *gate) hasRoom(urgent bool) bool {
-	return g.limit == 0 || len(g.running) < g.limit || urgent && len(g.running)-g.blocked < g.limit
+	return g.limit == 0 || len(g.running) < g.limit || (urgent && len(g.running)-g.blocked < g.limit)
 }
 
 // enter reports whether a statement may run now. Otherwise t.admitted will be closed when it may.

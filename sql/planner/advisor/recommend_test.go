@@ -58,7 +58,7 @@ func TestIndexRecommendations(t *testing.T) {
 			t.Errorf("%s: plain EXPLAIN prints %s", query, plain)
 		}
 		sqltest.Rows(t, c, "begin;"+got)
-		if plan := sqltest.Rows(t, c, "explain "+query); got != "" && !strings.Contains(plan, "_idx") ||
+		if plan := sqltest.Rows(t, c, "explain "+query); (got != "" && !strings.Contains(plan, "_idx")) ||
 			recommended(query) != "" {
 			t.Errorf("%s: after %s the plan is %s", query, got, plan)
 		}

@@ -119,7 +119,7 @@ func sameAggregate(a, c *aggregateCall) bool {
 func (a *aggregateCall) isVolatile() bool {
 	return slices.ContainsFunc(slices.Concat(a.arguments, a.direct), plan.IsVolatile) ||
 		slices.ContainsFunc(a.order, func(k sortKey) bool { return plan.IsVolatile(k.value) }) ||
-		a.filter != nil && plan.IsVolatile(a.filter)
+		(a.filter != nil && plan.IsVolatile(a.filter))
 }
 
 // aggregateParts binds the arguments, ORDER BY and FILTER of an aggregate call.

@@ -152,7 +152,7 @@ func (b *binder) withJSONPart(
 				key.Type().WithTypmod(-1).String()).
 				WithHint("jsonb subscript must be coercible to either integer or text.")
 		}
-		array = array || i == 0 && number
+		array = array || (i == 0 && number)
 		if key, err = b.mustCoerce(key, types.Text, types.AssignmentCast, leftmost(step.Upper)); err != nil {
 			return nil, err
 		}

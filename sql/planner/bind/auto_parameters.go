@@ -213,7 +213,7 @@ func readsColumn(e parser.Expression) bool {
 	case *parser.ColumnReference:
 		return true
 	case *parser.Binary:
-		return x.Left != nil && readsColumn(x.Left) || readsColumn(x.Right)
+		return (x.Left != nil && readsColumn(x.Left)) || readsColumn(x.Right)
 	case *parser.Cast:
 		return readsColumn(x.Argument)
 	case *parser.Call:

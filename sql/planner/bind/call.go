@@ -80,7 +80,8 @@ func (b *binder) withoutVoidParameters(s *scope, e *parser.Call) (*parser.Call, 
 				continue
 			}
 		}
-		if call.Arguments = append(call.Arguments, argument); e.ArgumentNames != nil {
+		call.Arguments = append(call.Arguments, argument)
+		if e.ArgumentNames != nil {
 			call.ArgumentNames = append(call.ArgumentNames, e.ArgumentNames[i])
 		}
 	}
@@ -214,7 +215,7 @@ func (b *binder) functionKinds(e *parser.Call) (aggregate, other bool) {
 			other = true
 		}
 	}
-	return aggregate, other || inUserSchema(e) && !aggregate
+	return aggregate, other || (inUserSchema(e) && !aggregate)
 }
 
 // bindCall binds the arguments of a call and resolves its overload.
@@ -370,8 +371,8 @@ func (b *binder) setInList(
 	if len(bound.ReturnTypes) <= 1 { // Identical calls are evaluated only once.
 		for _, o := range s.sets {
 			if plan.SameFunction(o.item.Function, bound) && plan.EqualLists(o.item.Arguments, arguments) &&
-				(s.clause.namesTargets() || bound.Volatility != 'v' &&
-					!slices.ContainsFunc(arguments, plan.IsVolatile)) {
+				(s.clause.namesTargets() || (bound.Volatility != 'v' &&
+					!slices.ContainsFunc(arguments, plan.IsVolatile))) {
 				return b.Variable(o.item.Columns[0]), nil
 			}
 		}

@@ -92,7 +92,7 @@ func (b *binder) coerce(
 	if context == types.AssignmentCast && to.Domain != from.Domain {
 		b.implyDomain(to)
 	}
-	if !to.HasDomain() || b.asWritten && context != types.ExplicitCast {
+	if !to.HasDomain() || (b.asWritten && context != types.ExplicitCast) {
 		return result, true, nil
 	}
 	if row, ok := s.(*plan.RowOf); ok && !from.IsNamedRow() { // typeFields has checked some of the fields.
@@ -247,8 +247,8 @@ func (b *binder) typeFields(
 	for i, f := range row.Fields {
 		want := to.Fields[i].Type
 		defined := b.definedCast(f.Type(), want)
-		if _, nested := plan.RowConstructor(f); isUnknown(f) || nested && want.IsNamedRow() ||
-			defined != nil && defined.Context <= context {
+		if _, nested := plan.RowConstructor(f); isUnknown(f) || (nested && want.IsNamedRow()) ||
+			(defined != nil && defined.Context <= context) {
 			if typed.Fields[i], err = b.mustCoerce(f, want, context, at); err != nil {
 				return nil, err
 			}
@@ -285,7 +285,7 @@ func (b *binder) coerceArray(
 // sameType reports whether a value of type from can be used as type to without a conversion.
 func sameType(from, to *types.T) bool {
 	return from == to ||
-		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to)
+		(from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to))
 }
 
 // literal gives an untyped literal a type. It runs the type's input function now, so that invalid input is an error

@@ -216,7 +216,8 @@ func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 		}
 		return shared.operand(x)
 	}
-	if x = reused(x); e.Symmetric {
+	x = reused(x)
+	if e.Symmetric {
 		low, high = reused(low), reused(high)
 	}
 	within := func(low, high plan.Scalar) (plan.Scalar, error) {
@@ -288,7 +289,7 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	}
 	splits := len(items) > 1 && slices.ContainsFunc(items, hasColumns)
 	if !b.asWritten {
-		splits = plan.IsVolatile(left) || splits && !comparedAlike(append([]plan.Scalar{left}, items...))
+		splits = plan.IsVolatile(left) || (splits && !comparedAlike(append([]plan.Scalar{left}, items...)))
 	}
 	if !splits || e.LooseCoercion {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
@@ -323,7 +324,7 @@ func comparedAlike(operands []plan.Scalar) bool {
 	typed := slices.DeleteFunc(operands, isUnknown)
 	return !slices.ContainsFunc(typed, func(x plan.Scalar) bool {
 		a, b := x.Type(), typed[0].Type()
-		return !(a.OID == b.OID && a.CollatesLike(b) || plan.IsInteger(a) && plan.IsInteger(b))
+		return !((a.OID == b.OID && a.CollatesLike(b)) || (plan.IsInteger(a) && plan.IsInteger(b)))
 	})
 }
 
@@ -338,9 +339,10 @@ func (b *binder) inValues(
 		if err != nil {
 			return nil, err
 		}
-		if alike = !slices.ContainsFunc(lefts, func(x plan.Scalar) bool {
+		alike = !slices.ContainsFunc(lefts, func(x plan.Scalar) bool {
 			return !plan.EqualScalars(x, lefts[0])
-		}); alike {
+		})
+		if alike {
 			left, items = lefts[0], converted
 		}
 	}

@@ -33,8 +33,8 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 			return nil, err
 		}
 		nested = nested ||
-			elements[i].Type().Elem != nil && elements[i].Type().OID != types.Int2VectorOID &&
-				elements[i].Type().OID != types.OIDVectorOID
+			(elements[i].Type().Elem != nil && elements[i].Type().OID != types.Int2VectorOID &&
+				elements[i].Type().OID != types.OIDVectorOID)
 		at[i] = leftmost(x)
 	}
 	if want != nil {
@@ -122,7 +122,8 @@ func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 	for i, v := range values {
 		// An untyped literal, as in ROW('1'), stays untyped so that a comparison or cast of the row can still give it a
 		// type. Until then, the row's type lists the field as text.
-		if fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}); isUnknown(v) {
+		fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()})
+		if isUnknown(v) {
 			fields[i].Type = types.Text.CollatedAs(v.Type())
 		}
 	}

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -281,7 +280,10 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 			ts[i] = b.coercions().RecursiveType(b.valueOfColumn(&left.columns[i]))
 		}
 	}
-	if err := cmp.Or(b.convertColumns(left, ts), b.traceWidening(union, ts)); err != nil {
+	if err := b.convertColumns(left, ts); err != nil {
+		return nil, err
+	}
+	if err := b.traceWidening(union, ts); err != nil {
 		return nil, err
 	}
 	if err := b.nameColumns(left, t); err != nil {
@@ -397,7 +399,7 @@ func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types
 	c := b.TypeOf(step.id).Collation
 	explicit := step.value != nil && step.value.Type().ExplicitCollation
 	if c != initial.Collation &&
-		(initial.Collation.IsDefault() && c.IsLinguistic() || !initial.Collation.IsDefault() && explicit) {
+		((initial.Collation.IsDefault() && c.IsLinguistic()) || (!initial.Collation.IsDefault() && explicit)) {
 		return c
 	}
 	return nil

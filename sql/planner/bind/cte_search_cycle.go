@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -43,8 +42,10 @@ func (b *binder) checkTracks(t *parser.CTE, recursive bool) error {
 func (b *binder) searchCycleColumnsOf(t *parser.CTE, names []string) ([]searchCycleColumn, error) {
 	var tracks []searchCycleColumn
 	if s := t.Search; s != nil {
-		if err := cmp.Or(b.checkListed(names, "search", s.Columns, s.Position),
-			b.checkUnused(names, "search sequence", s.Sequence, s.Position)); err != nil {
+		if err := b.checkListed(names, "search", s.Columns, s.Position); err != nil {
+			return nil, err
+		}
+		if err := b.checkUnused(names, "search sequence", s.Sequence, s.Position); err != nil {
 			return nil, err
 		}
 		if s.Breadth {
@@ -90,9 +91,13 @@ func (b *binder) checkCycle(t *parser.CTE, names []string) error {
 	if b.trace != nil {
 		b.trace.scalars[c.Value], b.trace.scalars[c.Default] = marks[0], marks[1]
 	}
-	if err := cmp.Or(b.checkListed(names, "cycle", c.Columns, c.Position),
-		b.checkUnused(names, "cycle mark", c.Mark, c.Position),
-		b.checkUnused(names, "cycle path", c.Path, c.Position)); err != nil {
+	if err := b.checkListed(names, "cycle", c.Columns, c.Position); err != nil {
+		return err
+	}
+	if err := b.checkUnused(names, "cycle mark", c.Mark, c.Position); err != nil {
+		return err
+	}
+	if err := b.checkUnused(names, "cycle path", c.Path, c.Position); err != nil {
 		return err
 	}
 	if c.Mark == c.Path {

@@ -766,7 +766,7 @@ func castElements(list []plan.Scalar) ([]plan.Scalar, bool) {
 	inner := make([]plan.Scalar, len(list))
 	for i, s := range list {
 		c, ok := s.(*plan.Cast)
-		if !ok || c.Input.Type().OID == c.Cast.To.OID || i > 0 && c.Input.Type().OID != inner[0].Type().OID {
+		if !ok || c.Input.Type().OID == c.Cast.To.OID || (i > 0 && c.Input.Type().OID != inner[0].Type().OID) {
 			return nil, false
 		}
 		inner[i] = c.Input

@@ -43,7 +43,8 @@ func (d *deparser) routineCall(x *plan.Call) {
 	for position := range x.Arguments {
 		i := position
 		if x.Syntax != nil {
-			if i = slices.Index(f.Order, position); i < 0 {
+			i = slices.Index(f.Order, position)
+			if i < 0 {
 				break
 			}
 		}
@@ -462,7 +463,7 @@ func isFunctionCall(s plan.Scalar) bool {
 		_, isKeyword := keywordOf(x)
 		return !isKeyword && !isOperatorCall(x)
 	case *plan.Cast:
-		if _, isKeyword := keywordOf(x.Input); isKeyword && x.Implicit || x.Collate {
+		if _, isKeyword := keywordOf(x.Input); (isKeyword && x.Implicit) || x.Collate {
 			return false
 		}
 		return x.Cast.To.Typmod >= 0 || functionCasts()[[2]types.OID{x.Input.Type().OID, x.Cast.To.OID}]

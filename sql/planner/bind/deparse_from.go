@@ -90,7 +90,8 @@ func (p *queryPrinter) tableReference(x *parser.TableReference) {
 		if x.IsTarget || r.Kind() == catalog.SequenceKind {
 			item = nil
 		}
-		if name = r.Head().Name; p.store != nil && r.Head().ID >= catalog.FirstUserID {
+		name = r.Head().Name
+		if p.store != nil && r.Head().ID >= catalog.FirstUserID {
 			name = alias
 		}
 		p.text(p.relationName(r, name, item))
@@ -244,7 +245,8 @@ func (p *queryPrinter) join(x *parser.Join) {
 // usingList returns the entries of the USING list of a join.
 func (p *queryPrinter) usingList(join tracedRelation) (list []string) {
 	for i, name := range join.columns {
-		if list = append(list, types.QuoteIdentifier(name)); p.store == nil {
+		list = append(list, types.QuoteIdentifier(name))
+		if p.store == nil {
 			continue
 		}
 		for _, id := range plan.ColumnsOf(join.equalities[i]).IDs() {

@@ -82,12 +82,14 @@ func (p *queryPrinter) currentOutputs(e parser.TableExpression, r *relation) (o 
 	positions := make([]int, len(current))
 	for i, c := range current {
 		at := slices.IndexFunc(frozen, func(f relationColumn) bool { return f.id == c.id })
-		if positions[i], own = at, append(own, c.name); at < 0 {
+		positions[i], own = at, append(own, c.name)
+		if at < 0 {
 			kept, renamed = append(kept, ""), append(renamed, "")
 			continue
 		}
 		name := frozen[at].name
-		if kept = append(kept, name); at >= aliased && !p.trace.relies(e, name) && !p.trace.relies(e, c.name) {
+		kept = append(kept, name)
+		if at >= aliased && !p.trace.relies(e, name) && !p.trace.relies(e, c.name) {
 			name = c.name
 		}
 		renamed = append(renamed, name)
@@ -119,7 +121,7 @@ func (p *queryPrinter) currentOutputs(e parser.TableExpression, r *relation) (o 
 // that item can neither lose the name nor gain it.
 func (t *trace) relies(item parser.TableExpression, name string) bool {
 	return slices.Contains(t.unqualified, name) || slices.Contains(t.wholeRows, name) ||
-		t.inAliasedJoin(item) && t.mentions(name) ||
+		(t.inAliasedJoin(item) && t.mentions(name)) ||
 		slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
 			return slices.Contains(t.relations[j].columns, name) && joinContains(j, item)
 		})
@@ -130,7 +132,7 @@ func (t *trace) relies(item parser.TableExpression, name string) bool {
 func (p *queryPrinter) nameForAdded(item parser.TableExpression, name string, taken, own []string) string {
 	alias := name
 	for i := 1; slices.Contains(taken, alias) || p.trace.relies(item, alias) ||
-		alias != name && slices.Contains(own, alias); i++ {
+		(alias != name && slices.Contains(own, alias)); i++ {
 		alias = numberedName(name, i)
 	}
 	return alias
@@ -155,7 +157,7 @@ func (t *trace) inAliasedJoin(item parser.TableExpression) bool {
 
 func joinContains(e, item parser.TableExpression) bool {
 	j, isJoin := e.(*parser.Join)
-	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
+	return e == item || (isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item)))
 }
 
 // outputsOf returns the columns of a FROM item and, if it is a join, adjusts its aliases. done has the items that have

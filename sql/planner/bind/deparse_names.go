@@ -50,7 +50,7 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 			base = unnamedSubquery
 		}
 		name := base
-		for i := 1; slices.Contains(p.inScope, name) || name != r.name && usedWhole && p.trace.mentions(name); i++ {
+		for i := 1; slices.Contains(p.inScope, name) || (name != r.name && usedWhole && p.trace.mentions(name)); i++ {
 			name = numberedName(base, i)
 		}
 		p.aliases[r], p.inScope = name, append(p.inScope, name)

@@ -83,7 +83,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 		deparser: d, binder: b, aliases: map[*relation]string{}, columnAliases: map[parser.TableExpression][]string{},
 	}
 	d.names = func(id plan.ColumnID) string {
-		if d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1 || b.trace.omitsQualifiers {
+		if (d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1) || b.trace.omitsQualifiers {
 			return types.QuoteIdentifier(b.label(id).column)
 		}
 		return p.columnName(columnName{b.trace.owners[id], b.label(id).column})
@@ -275,7 +275,8 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 		p.err = pgerror.New(pgerror.Internal, "a query was not bound")
 		return
 	}
-	if p.level += indentClause; p.lines {
+	p.level += indentClause
+	if p.lines {
 		p.text(" ")
 	}
 	p.text("SELECT")
@@ -392,7 +393,7 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		s = &starred
 	}
 	v, isVariable := s.(*plan.Variable)
-	parentheses := p.pretty || isFunctionCall(s) || isVariable && p.trace.groupings[v.ID] == nil
+	parentheses := p.pretty || isFunctionCall(s) || (isVariable && p.trace.groupings[v.ID] == nil)
 	if parentheses {
 		p.text("(")
 	}
@@ -718,7 +719,8 @@ func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.
 		if c, ok := call.Arguments[0].(*plan.Cast); ok {
 			left[i] = &plan.Cast{Input: left[i], Cast: c.Cast, Implicit: true}
 		}
-		if left[i] = d.argument(left[i], call.Function, 0); i == len(left)-1 {
+		left[i] = d.argument(left[i], call.Function, 0)
+		if i == len(left)-1 {
 			name = d.operatorName(operator, d.commonOperator(comparisons))
 		}
 	}

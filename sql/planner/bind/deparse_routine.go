@@ -48,7 +48,8 @@ func (p *routinePrinter) finish(bind func(*Context, parser.Node) error) (catalog
 // stored parses a stored statement, and calls print for it.
 func (p *routinePrinter) stored(sql catalog.StoredSQL, print func(parser.Node)) {
 	statement, err := parseOne[parser.Node](p.c.parse(sql))
-	if p.err = cmp.Or(p.err, err); p.err == nil {
+	p.err = cmp.Or(p.err, err)
+	if p.err == nil {
 		p.c = p.c.within(sql)
 		print(statement)
 	}
@@ -78,7 +79,8 @@ func DeparseRoutineBody(c *Context) (string, error) {
 // returnStatement prints the query SELECT x as RETURN x.
 func (p *routinePrinter) returnStatement(query *parser.Select, indented bool) {
 	p.part(query, p.level+indentClause, func(q *queryPrinter) {
-		if q.lines = indented; indented {
+		q.lines = indented
+		if indented {
 			q.text(" ")
 		}
 		q.text("RETURN ")
@@ -413,7 +415,7 @@ func (p *queryPrinter) targetColumn(r catalog.Relation, name string) *catalog.Co
 // or a row constructor, and a user-defined cast.
 func (p *queryPrinter) convertedFor(c *catalog.Column, value plan.Scalar) plan.Scalar {
 	b, t := p.binder, c.Type.AsDomain(nil).WithTypmod(-1)
-	if isUnknown(value) || value.Type().OID != t.OID && (t.HasNamedRows() || b.definedCast(value.Type(), t) != nil) {
+	if isUnknown(value) || (value.Type().OID != t.OID && (t.HasNamedRows() || b.definedCast(value.Type(), t) != nil)) {
 		if typed, err := b.mustCoerce(value, t, types.AssignmentCast, parser.NoPosition); err == nil {
 			return typed
 		}
@@ -452,7 +454,8 @@ func (p *routinePrinter) insert(s *parser.Insert) {
 				traced := q.trace.selects[source]
 				for i, t := range traced.targets[:min(traced.visible, len(columns))] {
 					_, isRow := plan.RowConstructor(t.value)
-					if c := q.targetColumn(r, columns[i].Name); isRow || isUnknown(t.value) && c.Type.Category != 'S' {
+					c := q.targetColumn(r, columns[i].Name)
+					if isRow || (isUnknown(t.value) && c.Type.Category != 'S') {
 						traced.targets[i].value = q.convertedFor(c, t.value)
 					}
 				}
@@ -477,7 +480,8 @@ func (p *routinePrinter) insertTarget(
 		return nil, nil
 	}
 	q.text(" INSERT INTO " + q.relationName(r, r.Head().Name, nil) + " ")
-	if q.inScope = append(q.inScope, r.Head().Name); s.Alias != "" {
+	q.inScope = append(q.inScope, r.Head().Name)
+	if s.Alias != "" {
 		q.text("AS " + types.QuoteIdentifier(s.Alias) + " ")
 	}
 	columns := insertedColumns(r, s.Columns, width)
@@ -560,7 +564,8 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 		expressions, separator := s.targets, "("
 		for _, e := range c.Elements {
 			q.text(separator)
-			if separator = ", "; e.Expression == nil {
+			separator = ", "
+			if e.Expression == nil {
 				r := q.trace.relations[arbiter.From[0]].relation
 				q.text(p.columnName(q, r, parser.InsertColumn{Name: e.Column}))
 				continue

@@ -126,7 +126,8 @@ func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) erro
 	var used []catalog.IndexID
 	limited := false
 	for _, h := range e.Hints {
-		if limited = limited || !h.Ignore; h.Force {
+		limited = limited || !h.Ignore
+		if h.Force {
 			b.c.Disabled |= plan.SequentialScans
 		}
 		for _, name := range h.Keys {
@@ -158,7 +159,7 @@ func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) erro
 // and ORDER BY expressions. isColumn is true if a column at this level has the same name.
 func (s *scope) target(name string, isColumn bool) plan.Scalar {
 	i := slices.IndexFunc(s.targets, func(t target) bool { return t.name == name })
-	if i < 0 || isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name)) {
+	if i < 0 || (isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name))) {
 		return nil
 	}
 	return s.targets[i].value

@@ -94,7 +94,8 @@ func (b *binder) assignInOrder(
 				return nil, b.unsupported(a.Position, "an assignment that uses the volatile value of an earlier one")
 			}
 		}
-		if v = plan.Substitute(v, current); plan.EvaluationCost(v) > maxAssignedCalls {
+		v = plan.Substitute(v, current)
+		if plan.EvaluationCost(v) > maxAssignedCalls {
 			return nil, b.fail(a.Position, pgerror.StatementTooComplex,
 				"too many assignments use the values of earlier ones")
 		}

@@ -45,7 +45,12 @@ func (b *binder) foldNode(s plan.Scalar) plan.Scalar {
 		return b.foldCall(e)
 	case *plan.Cast:
 		k, ok := e.Input.(*plan.Constant)
-		if !ok || e.Cast.Volatility != 'i' && e.Cast.Volatility != 0 || k.T.OID == types.UnknownOID && !k.Value.Null {
+		if !ok {
+			return s
+		}
+		immutable := e.Cast.Volatility == 'i' || e.Cast.Volatility == 0
+		untyped := k.T.OID == types.UnknownOID && !k.Value.Null
+		if !immutable || untyped {
 			return s
 		}
 		env := *b.types
@@ -87,7 +92,7 @@ func (b *binder) foldNode(s plan.Scalar) plan.Scalar {
 // withTypeOf removes the type modifier or the domain of the only remaining alternative of s, if s does not have it.
 func withTypeOf(s, alternative plan.Scalar) plan.Scalar {
 	from, to := alternative.Type(), s.Type()
-	if from.Typmod == to.Typmod && from.Domain == to.Domain || to.Typmod != -1 || to.Domain != 0 {
+	if (from.Typmod == to.Typmod && from.Domain == to.Domain) || to.Typmod != -1 || to.Domain != 0 {
 		return alternative
 	}
 	return relabel(alternative, to)

@@ -209,7 +209,7 @@ func (b *binder) tableRows(
 	var r *relation
 	var err error
 	if d.Incremental == nil || b.asWritten || b.c.DescribeOnly {
-		only := e.Only || b.asWritten || e.Copied && !d.IsPartitioned()
+		only := e.Only || b.asWritten || (e.Copied && !d.IsPartitioned())
 		node, r = b.tableRelation(s, withDescendants(d, only, plan.TagSelect), name, s.writable)
 	} else if node, r, err = b.incrementalRows(s, d, name); err != nil {
 		return nil, nil, err

@@ -208,7 +208,8 @@ func (b *binder) functionItem(
 	if err != nil {
 		return nil, nil, "", err
 	}
-	if out.outName = bound.OutName; bound.Routine != nil {
+	out.outName = bound.OutName
+	if bound.Routine != nil {
 		out.syntax = call
 	}
 	switch bound.Kind {

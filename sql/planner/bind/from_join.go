@@ -82,7 +82,8 @@ func (b *binder) join(s *scope, e *parser.Join) (plan.Node, []*relation, error) 
 func (b *binder) markNullable(s *scope, side *plan.Node, relations []*relation) {
 	nested := map[*relation]bool{}
 	for _, r := range relations {
-		if nested[r] = r.nullable; r.nullable {
+		nested[r] = r.nullable
+		if r.nullable {
 			continue
 		}
 		r.nullable, r.presence = true, sync.OnceValue(func() plan.ColumnID {
@@ -298,7 +299,7 @@ func (b *binder) usingColumn(side []*relation, name, which string) (plan.Scalar,
 			continue
 		}
 		v, n := r.column(b, name)
-		if n > 1 || n == 1 && found != nil {
+		if n > 1 || (n == 1 && found != nil) {
 			return nil, pgerror.Newf(pgerror.AmbiguousColumn,
 				"common column name %q appears more than once in %s table", name, which)
 		}

@@ -1,8 +1,6 @@
 package bind
 
 import (
-	"cmp"
-
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -37,7 +35,10 @@ func (b *binder) graphDefinition(g *parser.PropertyGraph) (*query, map[string]*t
 			return nil, nil, err
 		}
 		scans[e.Alias] = scan
-		if err := cmp.Or(b.checkElementKeys(scan, scans), b.checkProperties(scan, propertyTypes)); err != nil {
+		if err := b.checkElementKeys(scan, scans); err != nil {
+			return nil, nil, err
+		}
+		if err := b.checkProperties(scan, propertyTypes); err != nil {
 			return nil, nil, err
 		}
 	}

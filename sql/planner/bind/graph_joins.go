@@ -64,7 +64,8 @@ func (m *matcher) joins() plan.Node {
 // visit extends r with a scan of e for v, unless v has one already. It returns false if e cannot stand for v.
 func (f *routeFinder) visit(r route, e *parser.GraphElement, v *elementVariable) (_ route, at int, ok bool) {
 	f.b.Poll()
-	if f.attempts++; f.attempts > maxRouteAttempts || len(r.stops) > maxRouteScans {
+	f.attempts++
+	if f.attempts > maxRouteAttempts || len(r.stops) > maxRouteScans {
 		f.tooComplex()
 	}
 	if v != nil && !v.isGroup() {
@@ -84,7 +85,8 @@ func (f *routeFinder) tooComplex() {
 // beginPath continues a route at the first vertex of a path pattern, or finishes it after the last path pattern.
 func (f *routeFinder) beginPath(r route, path int) {
 	if path == len(f.table.Paths) {
-		if f.scans += len(r.stops); f.scans > maxPatternScans {
+		f.scans += len(r.stops)
+		if f.scans > maxPatternScans {
 			f.tooComplex()
 		}
 		f.branches = append(f.branches, f.join(r))
@@ -163,7 +165,8 @@ func (m *matcher) join(r route) (result branch) {
 	lengths := make([]int, len(m.lengths))
 	for _, h := range r.hops {
 		conditions = slices.Concat(conditions, attach(h.over, h.near, h.from), attach(h.over, h.far, h.to))
-		if lengths[h.path]++; h.skipsLoops {
+		lengths[h.path]++
+		if h.skipsLoops {
 			conditions = append(conditions,
 				&plan.Not{Argument: plan.Conjunction(m.notDistinct(key(h.from), key(h.to)))})
 		}

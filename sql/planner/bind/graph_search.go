@@ -56,9 +56,9 @@ func (m *matcher) shortestPaths() plan.Node {
 	leftIsOne, rightIsOne := s.singlesOut(s.left, onLeft), s.singlesOut(s.right, onRight)
 	var node plan.Node
 	switch {
-	case s.left == s.right || leftIsOne && rightIsOne:
+	case s.left == s.right || (leftIsOne && rightIsOne):
 		node = s.between(onLeft, onRight)
-	case rightIsOne || len(onLeft) == 0 && len(onRight) > 0:
+	case rightIsOne || (len(onLeft) == 0 && len(onRight) > 0):
 		node = s.from(s.right, onRight, s.left, onLeft)
 	default:
 		node = s.from(s.left, onLeft, s.right, onRight)

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -108,8 +107,10 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 // propertyGraph resolves the name of a graph.
 func (b *binder) propertyGraph(name *parser.TableReference) (*catalog.View, error) {
 	if name.AsOf != nil {
-		if past, err := b.pastOf(name.AsOf); err != nil || past != nil {
-			return nil, cmp.Or(err, b.noHistory(name))
+		if past, err := b.pastOf(name.AsOf); err != nil {
+			return nil, err
+		} else if past != nil {
+			return nil, b.noHistory(name)
 		}
 	}
 	found, err := b.resolve(name.TableName)
@@ -192,7 +193,8 @@ func (m *matcher) declareVariables() error {
 				return b.fail(p.Position, pgerror.DuplicateAlias,
 					"element variable %q of a quantified edge is specified more than once", p.Variable)
 			}
-			if m.variableOf[p], v.patterns = v, append(v.patterns, p); p.Variable != "" {
+			m.variableOf[p], v.patterns = v, append(v.patterns, p)
+			if p.Variable != "" {
 				named[p.Variable] = v
 			}
 		}
@@ -255,14 +257,15 @@ func (m *matcher) declare(v *elementVariable) error {
 		v.elements = slices.DeleteFunc(v.elements, func(e *parser.GraphElement) bool { return !satisfies(e, p.Labels) })
 	}
 	name := v.patterns[0].Variable
-	if v.relation = (&relation{name: name, nameVisible: true, graphElement: true}); name == "" {
+	v.relation = &relation{name: name, nameVisible: true, graphElement: true}
+	if name == "" {
 		return nil
 	}
 	seen := map[string]bool{}
 	for _, e := range candidates {
 		for _, l := range e.Labels {
 			for _, p := range l.Properties {
-				if seen[p.Alias] || len(labels) > 0 && !labels[l.Name] && !labels[anyLabel] {
+				if seen[p.Alias] || (len(labels) > 0 && !labels[l.Name] && !labels[anyLabel]) {
 					continue
 				}
 				label := columnLabel{scope: m.scope, relation: name, column: p.Alias}

@@ -29,7 +29,8 @@ func (q *selectBinder) bindGroups() error {
 			if err != nil {
 				return err
 			}
-			if count *= len(sets); count > maxGroupingSets {
+			count *= len(sets)
+			if count > maxGroupingSets {
 				return errTooManyGroupingSets()
 			}
 			lists = append(lists, sets)
@@ -41,7 +42,7 @@ func (q *selectBinder) bindGroups() error {
 		}
 		lists = append(lists, [][]int{set})
 	}
-	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.rules().UngroupedHaving || len(q.s.aggregates) > 0 ||
+	q.grouped = len(q.e.GroupBy) > 0 || (q.having != nil && !q.rules().UngroupedHaving) || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
 	// In MySQL's dialect, HAVING in a query without grouping or aggregates is an ordinary filter, so merge it into
 	// WHERE.
@@ -157,7 +158,8 @@ func (q *selectBinder) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 				if err != nil {
 					return nil, err
 				}
-				if all = append(all, sets...); len(all) > maxGroupingSets {
+				all = append(all, sets...)
+				if len(all) > maxGroupingSets {
 					return nil, errTooManyGroupingSets()
 				}
 				continue
@@ -229,7 +231,7 @@ func (q *selectBinder) group() error {
 	ids := make([]plan.ColumnID, len(q.groups))
 	for i, g := range q.groups {
 		ids[i] = p.Column(g)
-		if _, ok := g.(*plan.Variable); !ok || len(q.sets) > 0 && !p.Available.Has(ids[i]) {
+		if _, ok := g.(*plan.Variable); !ok || (len(q.sets) > 0 && !p.Available.Has(ids[i])) {
 			*b.label(ids[i]) = columnLabel{scope: q.s, aggregate: true}
 		}
 	}
@@ -366,7 +368,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				node.GroupingSets[i] = append(set, v.ID)
 			}
 		case failure != nil:
-		case varies || q.rules().LooseGrouping && (q.e.AnyValues || determined().Has(v.ID)):
+		case varies || (q.rules().LooseGrouping && (q.e.AnyValues || determined().Has(v.ID))):
 			x, failure = q.anyValue(node, v)
 			return cmp.Or(x, plan.Scalar(v))
 		default:
@@ -394,7 +396,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				// With grouping sets, the expressions have kept the form in which they were written. PostgreSQL
 				// parses IS NOT DISTINCT FROM as a negation, though.
 				d, isDistinct := g.(*plan.Distinct)
-				if q.sets != nil && (!isDistinct || d.Negated) || g.Type().OID != types.BooleanOID {
+				if (q.sets != nil && (!isDistinct || d.Negated)) || g.Type().OID != types.BooleanOID {
 					continue
 				}
 				if plan.EqualScalars(x, b.negate(g)) {
@@ -462,7 +464,8 @@ func withOperand(s, key, column plan.Scalar) plan.Scalar {
 func (q *selectBinder) replaceConstantKeys(ids []plan.ColumnID) []bool {
 	constant := make([]bool, len(q.groups))
 	for i, g := range q.groups {
-		if constant[i] = plan.IsConstant(g) && plan.Volatility(g) == 'i' && !plan.HasSubquery(g); !constant[i] {
+		constant[i] = plan.IsConstant(g) && plan.Volatility(g) == 'i' && !plan.HasSubquery(g)
+		if !constant[i] {
 			continue
 		}
 		replace := func(s plan.Scalar) plan.Scalar {

@@ -14,7 +14,7 @@ import (
 
 // withDescendants returns the table for which a statement that names t is bound. only is set for ONLY t.
 func withDescendants(t *catalog.Table, only bool, tag plan.Tag) *catalog.Table {
-	if tag == plan.TagInsert && t.IsPartitioned() || tag != plan.TagInsert && !only && t.IsParent() {
+	if (tag == plan.TagInsert && t.IsPartitioned()) || (tag != plan.TagInsert && !only && t.IsParent()) {
 		return t.AsHierarchy()
 	}
 	return t
@@ -45,7 +45,8 @@ func (b Binder) MemberWrite(w plan.MemberWrite) (plan.Node, error) {
 		m.table = n.Table
 		return m.insert(n)
 	case *plan.Update:
-		if m.table = n.Table; w.Moved {
+		m.table = n.Table
+		if w.Moved {
 			return m.insert(&plan.Insert{Row: n.New, Checks: n.Checks, Supplied: n.Supplied})
 		}
 		return m.update(n)
@@ -185,7 +186,10 @@ func (m *memberBinder) insert(template *plan.Insert) (plan.Node, error) {
 	if n.OnConflict, err = m.onConflict(template.OnConflict, template.Row); err != nil || !n.OnConflict.Update {
 		return n, err
 	}
-	return n, cmp.Or(b.checkReplicaIdentity(t, catalog.OnUpdate), x.conflictGenerated(n.OnConflict))
+	if err := b.checkReplicaIdentity(t, catalog.OnUpdate); err != nil {
+		return n, err
+	}
+	return n, x.conflictGenerated(n.OnConflict)
 }
 
 func (m *memberBinder) onConflict(

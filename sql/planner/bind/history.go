@@ -241,7 +241,7 @@ func (b *binder) presentRowType(old catalog.Relation, fields []types.Field) *typ
 func (b *binder) presentValue(past *catalog.Past, value plan.Scalar) plan.Scalar {
 	from := value.Type()
 	to, converts := past.PresentType(from)
-	if to == from || !converts && !from.HasDomain() && from.Elem == to.Elem && from.Enum == to.Enum {
+	if to == from || (!converts && !from.HasDomain() && from.Elem == to.Elem && from.Enum == to.Enum) {
 		return value
 	}
 	to = to.OrCollation(b.Collation)
@@ -266,7 +266,7 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 			array.Elems[i], err = convertVersion(ctx, from.Elem, to.Elem, array.Elems[i])
 		}
 		return types.ArrayOf(array), err
-	case from.OID != to.OID || from.Typmod != to.Typmod || to.Enum != nil && !catalog.HasRank(to.Enum.Labels, d.I):
+	case from.OID != to.OID || from.Typmod != to.Typmod || (to.Enum != nil && !catalog.HasRank(to.Enum.Labels, d.I)):
 		return convertExactly(ctx, from, to, d)
 	case to.IsNamedRow():
 		old, fields := from.Conform(d.Tuple()), slices.Repeat([]types.Datum{types.DNull}, len(to.Fields))
@@ -285,8 +285,8 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 // entries of the index may then differ from the expression's values.
 func (b *binder) isOutdated(t *catalog.Table, expression catalog.StoredSQL) bool {
 	return t.Past != nil && slices.ContainsFunc(b.expand(expression).references, func(r catalog.Reference) bool {
-		return r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element)) ||
-			r.Catalog != catalog.PgClass && r.ID >= catalog.FirstUserID && t.Past.HasRedefinedCode()
+		return (r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element))) ||
+			(r.Catalog != catalog.PgClass && r.ID >= catalog.FirstUserID && t.Past.HasRedefinedCode())
 	})
 }
 
@@ -297,7 +297,7 @@ func convertExactly(ctx *types.Context, from, to *types.T, d types.Datum) (types
 	if err != nil || to.Text(ctx, converted) == text {
 		return converted, err
 	}
-	if from.Family != to.Family && from.Family == types.Text.Family || from.OID == types.JSON.OID {
+	if (from.Family != to.Family && from.Family == types.Text.Family) || from.OID == types.JSON.OID {
 		// The text is only another spelling, unless the modifier of the new type has changed its value.
 		if to.Typmod < 0 {
 			return converted, nil

@@ -111,7 +111,10 @@ func (r *changeReader) Next() ([]types.Datum, bool, error) {
 		}
 	}
 	r.row = append(r.row[:0], r.times[:]...)
-	err = cmp.Or(r.appendSide(change.Old, &r.versions[0]), r.appendSide(change.New, &r.versions[1]))
+	err = r.appendSide(change.Old, &r.versions[0])
+	if err == nil {
+		err = r.appendSide(change.New, &r.versions[1])
+	}
 	return r.row, err == nil, err
 }
 

@@ -82,7 +82,7 @@ func (v *incrementalQuery) joinTree() (tree []viewJoin) {
 			for first := range second {
 				kept, merged := component[first], component[second]
 				j := v.joinOf(first, second, conditions)
-				if kept == merged || needsKeys && j.conditions == nil {
+				if kept == merged || (needsKeys && j.conditions == nil) {
 					continue
 				}
 				tree = append(tree, j)
@@ -124,8 +124,8 @@ func (v *incrementalQuery) joinOf(first, second int, conditions []plan.Scalar) v
 			a, b = b, a
 		}
 		s, t := a.Type(), b.Type()
-		alike := plan.IsInteger(s) && plan.IsInteger(t) || plan.SameTextOrder(s, t) ||
-			s.OID == t.OID && s.CollatesLike(t) && rowenc.CanBeKey(s) == nil
+		alike := (plan.IsInteger(s) && plan.IsInteger(t)) || plan.SameTextOrder(s, t) ||
+			(s.OID == t.OID && s.CollatesLike(t) && rowenc.CanBeKey(s) == nil)
 		if alike && v.columnOf(first, a) != 0 && v.columnOf(second, b) != 0 {
 			j.conditions, j.keys[0], j.keys[1] = append(j.conditions, c), append(j.keys[0], a), append(j.keys[1], b)
 		}
@@ -139,7 +139,7 @@ func (v *incrementalQuery) columnOf(source int, operand plan.Scalar) catalog.Col
 	case *plan.Cast:
 		from, to := s.Input.Type(), s.Type() // A stored query spells out its implicit casts.
 		widens := to.OID == types.Int8OID || to.OID == types.NumericOID || to.OID == types.Float8OID
-		if to.Typmod == -1 && (plan.IsText(from) && plan.IsText(to) || plan.IsInteger(from) && widens) {
+		if to.Typmod == -1 && ((plan.IsText(from) && plan.IsText(to)) || (plan.IsInteger(from) && widens)) {
 			return v.columnOf(source, s.Input)
 		}
 	case *plan.Variable:

@@ -183,7 +183,8 @@ func (b *binder) deltaQuery(v *incrementalQuery) (plan.Node, []plan.ColumnID) {
 	for _, scan := range v.scans {
 		source := incremental.Source{Table: scan.Table}
 		for _, c := range scan.Columns {
-			if source.Columns = append(source.Columns, c.Column); used.Has(c.ID) {
+			source.Columns = append(source.Columns, c.Column)
+			if used.Has(c.ID) {
 				source.Used = append(source.Used, c.Column)
 			}
 		}
@@ -252,7 +253,9 @@ func checkMaintainable(n plan.Node) (err error) {
 		}
 	})
 	for _, input := range n.Inputs() {
-		err = cmp.Or(err, checkMaintainable(input))
+		if err == nil {
+			err = checkMaintainable(input)
+		}
 	}
 	return err
 }

@@ -243,7 +243,7 @@ func (x *insertBinder) valuesSource(v *parser.Values) error {
 func (x *insertBinder) value(c *catalog.Column, e parser.Expression, dflt *plan.Scalar) (plan.Scalar, error) {
 	b := x.b
 	_, isDefault := e.(*parser.Default)
-	if !isDefault && (x.ignoresValue(c) || x.e.Recomputed && c.Generated != "") {
+	if !isDefault && (x.ignoresValue(c) || (x.e.Recomputed && c.Generated != "")) {
 		if _, err := b.scalar(x.s, e); err != nil {
 			return nil, err
 		}
@@ -438,7 +438,7 @@ func (x *insertBinder) finish() (*query, error) {
 	for _, c := range x.columns {
 		x.use.add(catalog.MayInsert, c.ID)
 	}
-	if x.e.OnConflict != nil && x.table.View == nil || x.table.Hierarchy != nil {
+	if (x.e.OnConflict != nil && x.table.View == nil) || x.table.Hierarchy != nil {
 		x.separateColumns()
 	}
 	for _, c := range b.systemColumnsOf(x.table) {

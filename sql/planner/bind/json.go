@@ -86,7 +86,8 @@ func holdsJSON(t *types.T) bool {
 // coerceJSONQuery converts the document, the path and the defaults of a query function in place.
 func (b *binder) coerceJSONQuery(values []plan.Scalar, at []parser.Position, result *types.T) (err error) {
 	for i, t := range []*types.T{types.JSONB, types.JSONPath, result, result} {
-		if i += jsonDocument; !isUnknown(values[i]) && values[i].Type().Equal(t) {
+		i += jsonDocument
+		if !isUnknown(values[i]) && values[i].Type().Equal(t) {
 			continue
 		}
 		context := types.ExplicitCast

@@ -97,7 +97,7 @@ func locksOf(locks []parser.Lock, name string) []parser.Lock {
 	var found []parser.Lock
 	for _, l := range locks {
 		if len(l.Of) == 0 ||
-			name != "" && slices.ContainsFunc(l.Of, func(of *parser.TableName) bool { return of.Name == name }) {
+			(name != "" && slices.ContainsFunc(l.Of, func(of *parser.TableName) bool { return of.Name == name })) {
 			l.Of = nil
 			found = append(found, l)
 		}
@@ -155,7 +155,7 @@ func reduceOuterJoins(n plan.Node, key plan.ColumnID, above []plan.Scalar) bool 
 		if x.Kind == plan.Full && isRequired(side) {
 			x.Kind = preserving
 		}
-		if x.Kind == plan.Left && isRequired(x.Right) || x.Kind == plan.Right && isRequired(x.Left) {
+		if (x.Kind == plan.Left && isRequired(x.Right)) || (x.Kind == plan.Right && isRequired(x.Left)) {
 			x.Kind = plan.Inner
 		}
 		if x.Kind == plan.Inner {
@@ -258,7 +258,7 @@ func (b *binder) lockUpdated(n *plan.Update) plan.Node {
 		func(_ *types.Context, pairs []types.Datum) (types.Datum, error) {
 			for i := 0; i < len(pairs); i += 2 {
 				was, is := pairs[i], pairs[i+1]
-				if was.Null != is.Null || !was.Null && types.Compare(ts[i], was, is) != 0 {
+				if was.Null != is.Null || (!was.Null && types.Compare(ts[i], was, is) != 0) {
 					return types.Int(int64(kvpb.LockUpdate)), nil
 				}
 			}

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -534,7 +533,10 @@ func (m *mergeBinder) insert(
 	x := &insertBinder{b: b, s: m.scopes[c.Match], table: m.table, view: m.view, use: m.use,
 		merges: true, unread: m.returned == nil,
 		e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
-	if err := cmp.Or(x.targetColumns(), m.view.checkDefaults()); err != nil {
+	if err := x.targetColumns(); err != nil {
+		return nil, nil, err
+	}
+	if err := m.view.checkDefaults(); err != nil {
 		return nil, nil, err
 	}
 	if len(c.Values) == 0 {

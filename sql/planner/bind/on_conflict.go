@@ -89,7 +89,7 @@ func (x *insertBinder) readArbiters(arbiters []*catalog.Index) {
 	for _, ix := range arbiters {
 		x.use.need |= catalog.MaySelect
 		for _, c := range x.table.VisibleColumns() {
-			if ix.IsKeyColumn(c.ID) || x.table.UsesColumn(ix, c.ID) && !slices.Contains(ix.Stored, c.ID) {
+			if ix.IsKeyColumn(c.ID) || (x.table.UsesColumn(ix, c.ID) && !slices.Contains(ix.Stored, c.ID)) {
 				x.use.add(catalog.MaySelect, c.ID)
 			}
 		}
@@ -120,7 +120,7 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 		unique = append(unique, &t.Primary)
 	}
 	for _, ix := range t.PublicIndexes() {
-		if ix.DeclaredUnique() || ix.Exclusion != nil && ix.Constraint {
+		if ix.DeclaredUnique() || (ix.Exclusion != nil && ix.Constraint) {
 			unique = append(unique, ix)
 		}
 	}

@@ -60,7 +60,8 @@ func (u *relationUse) attach(r *relation) {
 		c := &r.columns[i]
 		c.use, c.id = u, catalog.ColumnID(i+1)
 		if t, ok := u.relation.(*catalog.Table); ok {
-			if c.id = c.columnOf(t); c.id == 0 || c.id == catalog.TableOIDColumn {
+			c.id = c.columnOf(t)
+			if c.id == 0 || c.id == catalog.TableOIDColumn {
 				c.use = nil
 			}
 		}
@@ -202,8 +203,8 @@ func (b *binder) checkHistoricalView(v *catalog.View, uses []*relationUse) error
 		}
 		tables++
 		t, isTable := u.relation.(*catalog.Table)
-		borrowed = borrowed || u.role != "" && (isTable && user.SubjectToRowSecurity(t) ||
-			user.RequireColumns(u.relation, catalog.MaySelect, u.selected) != nil)
+		borrowed = borrowed || (u.role != "" && ((isTable && user.SubjectToRowSecurity(t)) ||
+			user.RequireColumns(u.relation, catalog.MaySelect, u.selected) != nil))
 	}
 	if borrowed && tables > 1 {
 		return catalog.Denied(v).

@@ -16,7 +16,7 @@ func (b *binder) rowVersion(s *scope, name string) *relation {
 	for s != nil && s.oldRow == nil {
 		s = s.parent
 	}
-	if s == nil || name != "old" && name != "new" || b.isVariable(name) {
+	if s == nil || (name != "old" && name != "new") || b.isVariable(name) {
 		return nil
 	}
 	build := &s.oldRow

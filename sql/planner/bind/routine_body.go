@@ -60,7 +60,7 @@ func (r *routineBody) find(names []string) (plan.Scalar, []string) {
 // body is being bound.
 func (b *binder) columnOrParameter(s *scope, e *parser.ColumnReference) (plan.Scalar, error) {
 	column, err := b.columnReference(s, e)
-	if err == nil || pgerror.Code(err) != pgerror.UndefinedColumn && pgerror.Code(err) != pgerror.UndefinedTable {
+	if err == nil || (pgerror.Code(err) != pgerror.UndefinedColumn && pgerror.Code(err) != pgerror.UndefinedTable) {
 		return column, err
 	}
 	switch v, fields := b.body.find(e.Names); {
@@ -143,7 +143,8 @@ func ResultTypes(f *catalog.Function, result *types.T, columns []*types.T) (targ
 		if i >= len(result.Fields) {
 			return nil, false, ResultMismatch(result, "Final statement returns too many columns.")
 		}
-		if targets = append(targets, result.Fields[i].Type); !fits(c, targets[i]) {
+		targets = append(targets, result.Fields[i].Type)
+		if !fits(c, targets[i]) {
 			return nil, false, ResultMismatch(result, "Final statement returns %s instead of %s at column %d.",
 				c.SignatureName(), targets[i].SignatureName(), i+1)
 		}

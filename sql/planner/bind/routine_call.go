@@ -42,7 +42,7 @@ func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 		f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, oid)
 		return []*catalog.Function{f}, err
 	}
-	if e.BuiltIn || b.stored != nil || len(e.Names) > 1 && !inUserSchema(e) {
+	if e.BuiltIn || b.stored != nil || (len(e.Names) > 1 && !inUserSchema(e)) {
 		return nil, nil
 	}
 	home, err := b.homeSchema()
@@ -330,7 +330,7 @@ func (b *binder) procedureCall(e *parser.Call) (*ProcedureCall, []plan.Scalar, e
 // asProcedureError rewords the error of a failed overload resolution for a CALL statement.
 func asProcedureError(err error) error {
 	e, ok := err.(*pgerror.Error)
-	if !ok || e.Code != pgerror.UndefinedFunction && e.Code != pgerror.AmbiguousFunction {
+	if !ok || (e.Code != pgerror.UndefinedFunction && e.Code != pgerror.AmbiguousFunction) {
 		return err
 	}
 	reworded := *e

@@ -47,7 +47,7 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	}
 	// A function reads present rows, so it must not become part of a view of an earlier time.
 	if b.asWritten || b.keepsForm || b.trace != nil || b.history.past != nil || bound.Return.OID == types.VoidOID ||
-		bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
+		(bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0) {
 		return nil, nil, nil
 	}
 	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, bound.OID)
@@ -153,7 +153,7 @@ func (b *binder) returnColumns(f *catalog.Function, result *types.T, q *query) (
 		if err != nil {
 			return false, err
 		}
-		if got := v.Type(); got.Typmod != t.Typmod || got.Domain != 0 && t.Domain == 0 {
+		if got := v.Type(); got.Typmod != t.Typmod || (got.Domain != 0 && t.Domain == 0) {
 			// The call has the declared type, without the modifier or the domain of the column.
 			cast, _ := types.FindCast(got, t, types.AssignmentCast)
 			v = &plan.Cast{Input: v, Cast: cast, Implicit: true}
@@ -168,11 +168,11 @@ func (b *binder) returnColumns(f *catalog.Function, result *types.T, q *query) (
 func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Scalar) (plan.Scalar, error) {
 	f, e, err := b.inlinable(bound)
 	// The body may use a parameter conditionally or not at all, but a call always evaluates its arguments.
-	if f == nil || slices.ContainsFunc(arguments, plan.IsVolatile) && bodyRulesOf(f).ownSnapshot {
+	if f == nil || (slices.ContainsFunc(arguments, plan.IsVolatile) && bodyRulesOf(f).ownSnapshot) {
 		return nil, err
 	}
 	// A VOLATILE function reads a new snapshot for each call, which a subquery cannot do.
-	mayRead := f.Volatility != 'v' && slices.Contains(queryClauses, in) || !bodyRulesOf(f).ownSnapshot
+	mayRead := (f.Volatility != 'v' && slices.Contains(queryClauses, in)) || !bodyRulesOf(f).ownSnapshot
 	if !mayRead && selectsFromRelation(e) {
 		return nil, nil
 	}

@@ -52,7 +52,8 @@ func (b *binder) castToSupertype(
 		}
 		fields := make([]types.Datum, len(positions))
 		for i, p := range positions {
-			if fields[i] = types.DNull; p >= 0 {
+			fields[i] = types.DNull
+			if p >= 0 {
 				fields[i] = given[p]
 			}
 		}

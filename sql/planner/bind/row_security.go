@@ -166,7 +166,7 @@ func (b *binder) policyConditions(
 			if isNew && command != catalog.SelectCommand {
 				text = cmp.Or(p.Check, p.Using)
 			}
-			if text == "" || p.Command != command && p.Command != catalog.AllCommands {
+			if text == "" || (p.Command != command && p.Command != catalog.AllCommands) {
 				continue
 			}
 			condition, err := b.policyCondition(s, text, row)
@@ -257,7 +257,7 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 	if x.unread {
 		u = &relationUse{need: catalog.MayInsert, security: u.security}
 	}
-	if u.baseTableUse().security != nil && c != nil && (c.Replace || c.InOrder && c.Update) {
+	if u.baseTableUse().security != nil && c != nil && (c.Replace || (c.InOrder && c.Update)) {
 		return pgerror.Unsupported("REPLACE or ON DUPLICATE KEY UPDATE with row-level security")
 	}
 	checks, err := b.checkNewRows(u, catalog.InsertCommand, insert.Row)

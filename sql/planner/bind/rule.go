@@ -85,7 +85,9 @@ func (b *binder) endsAtView(s *scope, v *catalog.View, tag plan.Tag) (bool, erro
 	if tag == plan.TagMerge {
 		return mergeEndsAtView(v, s.merge)
 	}
-	if step := b.nextStep(); changesThroughTrigger(v, tag) || b.rules.checking || step != nil && step.relation == v.ID {
+	step := b.nextStep()
+	isNextStep := step != nil && step.relation == v.ID
+	if changesThroughTrigger(v, tag) || b.rules.checking || isNextStep {
 		return true, nil
 	}
 	rules := b.firingRules(v, tag)
@@ -154,7 +156,8 @@ func (b *binder) stepsOf(u *relationUse, tag plan.Tag, clauses ruleClauses, a *a
 	var steps []RuleStep
 	relation, event, returns := u.relation.Head(), eventOfTag[tag], false
 	for _, rule := range b.firingRules(u.relation, tag) {
-		if a.replaced = a.replaced || rule.Replaces(); rule.Instead && !rule.Replaces() {
+		a.replaced = a.replaced || rule.Replaces()
+		if rule.Instead && !rule.Replaces() {
 			a.diverting = append(a.diverting, rule)
 		}
 		for i := range rule.Actions {

@@ -251,7 +251,8 @@ func DeparseRule(c *Context, r catalog.Relation, rule *catalog.Rule, pretty bool
 		})
 		printed.isCondition = false
 	}
-	if p.text = append(p.text, " DO "...); rule.Instead {
+	p.text = append(p.text, " DO "...)
+	if rule.Instead {
 		p.text = append(p.text, "INSTEAD "...)
 	}
 	switch len(rule.Actions) {

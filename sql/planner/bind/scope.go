@@ -202,7 +202,7 @@ func (b *binder) relationNamed(s *scope, schema, name string, at parser.Position
 	for level := s; level != nil; level = level.parent {
 		var found *relation
 		for _, r := range level.relations {
-			if !r.nameVisible || r.name != name || schema != "" && r.schema != schema {
+			if !r.nameVisible || r.name != name || (schema != "" && r.schema != schema) {
 				continue
 			}
 			if r.lateralOnly && !level.lateralActive {

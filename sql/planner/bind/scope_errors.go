@@ -32,7 +32,7 @@ func (b *binder) missingFrom(s *scope, schema, table string, at parser.Position)
 						WithHint("Perhaps you meant to reference the table alias %q.", r.name)
 				}
 			}
-			if r.name == table || r.table != nil && r.table.Name == table {
+			if r.name == table || (r.table != nil && r.table.Name == table) {
 				err := b.fail(at, pgerror.UndefinedTable, "invalid reference to FROM-clause entry for table %q", table)
 				return level.outOfReach(err, r, "table", fmt.Sprintf("an entry for table %q", r.name))
 			}

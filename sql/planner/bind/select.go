@@ -78,9 +78,10 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 		{q.bindOrder, &q.discardedAbove}, {q.bindGroups, &q.discardedInKeys}, {q.bindDistinct, &q.discardedAbove},
 	} {
 		before, keepsForm := len(b.foldedAwayOperands), b.keepsForm
-		b.keepsForm = keepsForm || step.discarded != nil && slices.ContainsFunc(e.GroupBy, isGroupingSet)
+		b.keepsForm = keepsForm || (step.discarded != nil && slices.ContainsFunc(e.GroupBy, isGroupingSet))
 		err := step.bind()
-		if b.keepsForm = keepsForm; err != nil {
+		b.keepsForm = keepsForm
+		if err != nil {
 			return nil, err
 		}
 		if step.discarded != nil {
@@ -367,7 +368,7 @@ func hasOrder(t *types.T) bool {
 // sortedBy returns the value by which an item of ORDER BY sorts. That is v, the value of its expression, unless USING
 // names one of the operators that compare strings byte by byte.
 func (b *binder) sortedBy(v plan.Scalar, o parser.OrderItem) (plan.Scalar, error) {
-	if o.Using != "~<~" && o.Using != "~>~" || v.Type().Category != 'S' {
+	if (o.Using != "~<~" && o.Using != "~>~") || v.Type().Category != 'S' {
 		return v, b.sortable(v.Type(), o)
 	}
 	cast, _ := types.FindCast(v.Type(), v.Type().WithCollation(types.CCollation, true), types.ImplicitCast)
@@ -467,7 +468,8 @@ func projectSets(input plan.Node, sets []*setCall) plan.Node {
 				above = append(above, c)
 			}
 		}
-		if sets = above; len(node.Sets) > 0 {
+		sets = above
+		if len(node.Sets) > 0 {
 			input = node
 		}
 	}
@@ -576,8 +578,11 @@ func (q *selectBinder) postponedTargets() (late []bool, setsAreLate bool) {
 		setsAreLate = !isKey(i) || !yieldsSet(i)
 	}
 	for i, t := range q.targets {
-		late[i] = !isKey(i) &&
-			(plan.IsVolatile(t.value) || q.e.Limit != nil && plan.HasSubquery(t.value) || setsAreLate && yieldsSet(i))
+		if isKey(i) {
+			continue
+		}
+		savedByLimit := q.e.Limit != nil && plan.HasSubquery(t.value)
+		late[i] = plan.IsVolatile(t.value) || savedByLimit || (setsAreLate && yieldsSet(i))
 	}
 	return late, setsAreLate
 }

@@ -221,7 +221,8 @@ func (s *store) typeName(t *types.T) string {
 // constant returns the stored form of a value for whose type hasNames is true.
 func (s *store) constant(k *plan.Constant) string {
 	r, value := typeReference(k.T), encodeConstant(k.T, k.Value)
-	if r.Value = &value; catalog.CatalogOfType(k.T) == catalog.PgAuthID {
+	r.Value = &value
+	if catalog.CatalogOfType(k.T) == catalog.PgAuthID {
 		// A dump names roles, but a role has no dependents that would follow a rename or prevent a drop.
 		s.err = pgerror.New(pgerror.FeatureNotSupported, "constant of the type regrole cannot be used here")
 	} else if object := (catalog.Address{Catalog: catalog.CatalogOfType(k.T), ID: value.Object}); s.exists(object) {
@@ -254,14 +255,18 @@ func (s *store) rowType(t *types.T, implicit bool) string {
 
 // field returns the address of a field of a row type, or the zero Address if the type is anonymous or a system type.
 func (s *store) field(t *types.T, index int) catalog.Address {
-	if t = t.AsDomain(nil); !t.IsNamedRow() || isSystemType(t) {
+	t = t.AsDomain(nil)
+	if !t.IsNamedRow() || isSystemType(t) {
 		return catalog.Address{}
 	}
 	d, err := s.c.Resolver.RelationByID(s.c.Ctx, catalog.ID(t.OID))
 	composite, ok := d.(*catalog.Type)
 	if !ok {
 		r := typeReference(t)
-		s.err = cmp.Or(s.err, err, errDropped(&r))
+		if err == nil {
+			err = errDropped(&r)
+		}
+		s.err = cmp.Or(s.err, err)
 		return catalog.Address{}
 	}
 	return catalog.ColumnAddress(composite.RelationID, catalog.ColumnID(t.Fields[index].ID))
@@ -276,7 +281,7 @@ func (d *deparser) commonOperator(calls []plan.Scalar) *types.Bound {
 	common := calls[0].(*plan.Call).Function
 	for _, call := range calls[1:] {
 		switch f := call.(*plan.Call).Function; {
-		case f.OID == common.OID || isBuiltInOperator(f) && common.Routine == nil:
+		case f.OID == common.OID || (isBuiltInOperator(f) && common.Routine == nil):
 		case f.Routine == nil && isBuiltInOperator(common):
 			common = f
 		case d.store == nil:

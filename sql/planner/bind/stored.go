@@ -193,8 +193,11 @@ func (b *binder) resolveStored(n parser.TableName) (found catalog.Relation, err 
 		}
 		return found, err
 	}
-	if found, err = b.c.Resolver.RelationByID(b.ctx, r.ID); err != nil || found == nil {
-		return nil, cmp.Or(err, errDropped(r))
+	if found, err = b.c.Resolver.RelationByID(b.ctx, r.ID); err != nil {
+		return nil, err
+	}
+	if found == nil {
+		return nil, errDropped(r)
 	}
 	b.dependOnDescriptor(found)
 	return found, nil
@@ -322,7 +325,8 @@ func withCurrentNames[T parser.Node](b *binder, statement T, target parser.Table
 	switch s := parser.Node(statement).(type) {
 	case *parser.Insert:
 		insert := *s
-		if insert.Columns, named = columns(s.Columns), &insert; s.OnConflict == nil {
+		insert.Columns, named = columns(s.Columns), &insert
+		if s.OnConflict == nil {
 			break
 		}
 		c := *s.OnConflict
@@ -354,7 +358,10 @@ func (b *binder) referencedType(r *catalog.Reference) (*types.T, error) {
 	found, ok := d.(*catalog.Type)
 	switch {
 	case !ok:
-		return nil, cmp.Or(err, errDropped(r))
+		if err != nil {
+			return nil, err
+		}
+		return nil, errDropped(r)
 	case r.Element != 0:
 		return types.ArrayTypeOf(found.T()), nil
 	}
@@ -378,7 +385,10 @@ func (b *binder) collated(t *types.T, names []string) (*types.T, error) {
 	d, err := b.c.Resolver.RelationByID(b.ctx, r.ID)
 	defined, ok := d.(*catalog.Collation)
 	if !ok {
-		return nil, cmp.Or(err, errDropped(r))
+		if err != nil {
+			return nil, err
+		}
+		return nil, errDropped(r)
 	}
 	c, err := defined.Rules.Collation()
 	return t.WithCollation(c, false), err
@@ -493,7 +503,7 @@ func encodeConstant(t *types.T, d types.Datum) (k catalog.Constant) {
 		k.Null = true
 	case catalog.CatalogOfType(t) != 0:
 		k.Object = catalog.ID(d.I)
-	case !hasNames(t) || t.Elem == nil && t.Family != types.TupleFamily:
+	case !hasNames(t) || (t.Elem == nil && t.Family != types.TupleFamily):
 		k.Bytes = rowenc.AppendValue(nil, t, d)
 	case t.Elem != nil:
 		k.Dimensions, k.Bounds = d.Array().Dims, d.Array().Bounds
@@ -516,7 +526,7 @@ func decodeConstant(t *types.T, k *catalog.Constant) (_ types.Datum, err error) 
 		return types.DNull, nil
 	case catalog.CatalogOfType(t) != 0:
 		return types.Int(int64(k.Object)), nil
-	case !hasNames(t) || t.Elem == nil && t.Family != types.TupleFamily:
+	case !hasNames(t) || (t.Elem == nil && t.Family != types.TupleFamily):
 		return rowenc.DecodeValue(k.Bytes, t)
 	case t.Elem != nil:
 		// Release 0.1.0 has let clients store any text as a pg_node_tree.

@@ -96,7 +96,8 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 		if err != nil {
 			return err
 		}
-		if right[i] = converted; converted != column && b.trace != nil {
+		right[i] = converted
+		if converted != column && b.trace != nil {
 			return b.unsupported(at, "a comparison with a subquery of another type in a view")
 		}
 		if isUnknown(value) {

@@ -27,7 +27,8 @@ func (b *binder) triggerViewRows(s *scope, t *catalog.Table, name string, tag pl
 		scan.Columns = append(scan.Columns, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
 	}
 	r := b.rowRelation(s, t, name, scan.Columns)
-	if r.scan = scan; tag == plan.TagInsert {
+	r.scan = scan
+	if tag == plan.TagInsert {
 		return nil, r, nil
 	}
 	q, err := b.view(t.View, nil)

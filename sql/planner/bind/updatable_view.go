@@ -67,7 +67,7 @@ func AllowedChanges(c *Context, v *catalog.View, column int, triggers bool) (all
 		if tag == plan.TagUpdate && column > 0 {
 			ok = ok && column <= len(columns) && columns[column-1]
 		}
-		if ok || triggers && v.Triggers.HasRowTrigger(catalog.InsteadOf, eventOfTag[tag]) {
+		if ok || (triggers && v.Triggers.HasRowTrigger(catalog.InsteadOf, eventOfTag[tag])) {
 			allowed |= bit
 		}
 	}
@@ -198,7 +198,8 @@ func (v *targetView) bindFrom(
 		use.below.attach(r)
 		v.table, v.scan, v.rows = d, r.scan, use.below.visibleRows(r.scan)
 		for _, c := range r.columns {
-			if columns = append(columns, d.Column(c.id)); c.isSystem() {
+			columns = append(columns, d.Column(c.id))
+			if c.isSystem() {
 				columns[len(columns)-1] = nil
 			}
 		}

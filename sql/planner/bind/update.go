@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -77,7 +76,10 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		return q, cmp.Or(b.filterRows(target.use, catalog.UpdateCommand), b.secureUpdate(target.use, out))
+		if err := b.filterRows(target.use, catalog.UpdateCommand); err != nil {
+			return q, err
+		}
+		return q, b.secureUpdate(target.use, out)
 	})
 }
 
@@ -370,7 +372,10 @@ func (b *binder) assignRow(
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(mayBeUpdated(c), add(target, c, values[i], at)); err != nil {
+		if err := mayBeUpdated(c); err != nil {
+			return err
+		}
+		if err := add(target, c, values[i], at); err != nil {
 			return err
 		}
 	}

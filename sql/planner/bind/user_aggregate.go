@@ -87,7 +87,8 @@ func (b *binder) userAggregate(
 		return nil, pgerror.Newf(pgerror.InvalidFunctionDefinition,
 			"aggregate %s needs to have compatible input type and transition type", f.Name)
 	}
-	if bound.Volatility = u.Transition.Volatility; mode.Final != 0 {
+	bound.Volatility = u.Transition.Volatility
+	if mode.Final != 0 {
 		if !mode.FinalExtra {
 			args = args[:1]
 		}

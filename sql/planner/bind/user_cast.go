@@ -26,8 +26,8 @@ func (b *binder) definedCasts() []*catalog.Cast {
 	return slices.DeleteFunc(all, func(f *catalog.Cast) bool {
 		from, to := f.Source, f.Target
 		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 ||
-			b.stored != nil && b.stored.implied == nil && !slices.ContainsFunc(b.stored.references,
-				func(r catalog.Reference) bool { return r.ID == f.ID })
+			(b.stored != nil && b.stored.implied == nil && !slices.ContainsFunc(b.stored.references,
+				func(r catalog.Reference) bool { return r.ID == f.ID }))
 	})
 }
 
@@ -211,7 +211,10 @@ func (b *binder) elementCast(
 			if array.Elems[i], err = function.Call(ctx, append([]types.Datum{d}, args[1:]...)); err != nil {
 				return types.DNull, err
 			}
-			if err := cmp.Or(ctx.Interrupted(), ctx.ReserveFor(array.Elems[i], &bytes)); err != nil {
+			if err := ctx.Interrupted(); err != nil {
+				return types.DNull, err
+			}
+			if err := ctx.ReserveFor(array.Elems[i], &bytes); err != nil {
 				return types.DNull, err
 			}
 		}

@@ -39,7 +39,10 @@ func (b *binder) definedOperators(
 		if schema == catalog.PgCatalogSchemaName {
 			return members, true, err
 		}
-		if err = cmp.Or(err, b.requireSchema(schema, parser.NoPosition)); err == nil {
+		if err == nil {
+			err = b.requireSchema(schema, parser.NoPosition)
+		}
+		if err == nil {
 			found, err = catalog.DefinitionsNamed[*catalog.Operator](b.ctx, b.c.Resolver,
 				catalog.Name{Schema: schema, Object: name})
 		}
@@ -176,7 +179,7 @@ func userAnyAll(operator *types.Bound, left, array plan.Scalar, e *parser.AnyAll
 		left, result := args[0], types.Bool(all)
 		for _, element := range args[1].Array().Elems {
 			d, err := operator.Call(ctx, []types.Datum{left, element})
-			if err = cmp.Or(err, ctx.Interrupted()); err != nil || !d.Null && d.Bool() != all {
+			if err = cmp.Or(err, ctx.Interrupted()); err != nil || (!d.Null && d.Bool() != all) {
 				return d, err
 			} else if d.Null {
 				result = d

@@ -108,7 +108,7 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 }
 
 func (w *windowCall) isVolatile() bool {
-	return slices.ContainsFunc(w.arguments, plan.IsVolatile) || w.filter != nil && plan.IsVolatile(w.filter)
+	return slices.ContainsFunc(w.arguments, plan.IsVolatile) || (w.filter != nil && plan.IsVolatile(w.filter))
 }
 
 func (w *windowCall) equals(o *windowCall) bool {
@@ -141,7 +141,7 @@ func (b *binder) namedWindow(s *scope, d *parser.Window, w *windowCall, seen map
 func (b *binder) windowDefinition(s *scope, d *parser.Window, w *windowCall, seen map[string]bool) error {
 	// OVER name uses a named window unchanged, whereas OVER (name …) extends it.
 	if reference := d.Reference; reference != "" ||
-		d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil {
+		(d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil) {
 		whole := reference == ""
 		if whole {
 			reference = d.Name
@@ -237,7 +237,8 @@ func (b *binder) frame(s *scope, d *parser.Window, w *windowCall) error {
 			if ordered.OID == types.VarcharOID {
 				ordered = types.Text
 			}
-			if want = rangeOffsetType(ordered, v.Type()); want == types.Int8 && isUnknown(v) {
+			want = rangeOffsetType(ordered, v.Type())
+			if want == types.Int8 && isUnknown(v) {
 				want = ordered
 			}
 			switch {

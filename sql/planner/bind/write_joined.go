@@ -71,7 +71,8 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 			return nil, pgerror.Unsupported("a multi-table UPDATE or DELETE of a table with rules")
 		}
 		b.changed = append(b.changed, r.table)
-		if changed = append(changed, r.table.ID); r.nullable {
+		changed = append(changed, r.table.ID)
+		if r.nullable {
 			j.node = &plan.Filter{
 				Input:      j.node,
 				Conditions: []plan.Scalar{isMissing(b.Variable(r.presence()), true)},
@@ -81,7 +82,8 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		if err != nil {
 			return nil, err
 		}
-		if node = triggered(node); len(targets) == 1 {
+		node = triggered(node)
+		if len(targets) == 1 {
 			return &query{node: node}, nil
 		}
 		all.CTEs = append(all.CTEs, plan.WithQuery{CTE: &plan.CTE{Name: name.Name, SetsRowCount: true}, Query: node})

@@ -143,7 +143,8 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		operation := v.Event.String()
 		x.setModified(operation[:1]+strings.ToLower(operation[1:]), v.Table)
 	case *plan.Input:
-		if x.kind, x.title = "Result", "Input"; v.Name != "" {
+		x.kind, x.title = "Result", "Input"
+		if v.Name != "" {
 			x.setKind("Named Tuplestore Scan")
 		}
 	default: // ProjectSet and LockRows have the same names in PostgreSQL.

@@ -22,7 +22,8 @@ func (e *explainer) triggerLines() (lines []string) {
 		if several {
 			line += " on " + t.Relation
 		}
-		if line += ":"; e.o.Timing {
+		line += ":"
+		if e.o.Timing {
 			line += " time=" + milliseconds(t.Time)
 		}
 		lines = append(lines, fmt.Sprintf("%s calls=%d", line, t.Calls))

@@ -224,7 +224,7 @@ func (p *parser) method(h *Hint, keyword string, words []string) error {
 	}
 	takesIndexes := h.Method&(IndexScan|IndexOnlyScan|BitmapScan) != 0 && !h.Negated
 	switch {
-	case h.Method == 0 || hasPatterns && !takesIndexes:
+	case h.Method == 0 || (hasPatterns && !takesIndexes):
 		return errors.New("its keyword is unknown")
 	case h.Method >= NestLoop:
 		h.Kind, h.Relations = Join, words

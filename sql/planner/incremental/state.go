@@ -126,7 +126,8 @@ func (s *State) AddRow(sign int64, aggregates []Aggregate, inputs []types.Datum)
 			}
 		case a.Input.Family == types.DecimalFamily:
 			v := inputs[i].Decimal()
-			if t.class = classOf(v); v.Form == apd.Finite {
+			t.class = classOf(v)
+			if v.Form == apd.Finite {
 				t.total.Set(&v.Coeff)
 			}
 			s.addSigned(&t, v.Negative != (sign < 0))
@@ -183,7 +184,8 @@ func eachTerm(encoded string, wanted func(aggregate int64) bool, visit func(*ter
 		var fields [4]int64
 		for i := range fields {
 			var n int
-			if fields[i], n = binary.Varint(b); n <= 0 {
+			fields[i], n = binary.Varint(b)
+			if n <= 0 {
 				return errMalformed()
 			}
 			b = b[n:]

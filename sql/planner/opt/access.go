@@ -87,7 +87,7 @@ func (o *optimizer) pathFor(
 	var alternative *path
 	switch {
 	case p.empty:
-	case p.columns == 0 || p.columns == 1 && spans[0].NotNull:
+	case p.columns == 0 || (p.columns == 1 && spans[0].NotNull):
 		alternative = o.pathOfOr(scan, conditions, &path{index: ix})
 	case p.columns == p.equal && p.columns < len(ix.Columns):
 		alternative = o.pathOfOr(scan, conditions, p)
@@ -402,7 +402,7 @@ func withoutUnneeded(scan *plan.Scan, ix *catalog.Index, filter []plan.Scalar) *
 // another condition on the row, which could be its guard (as d <> 0 is for 1 / d > 0).
 func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row []plan.Scalar) {
 	for _, c := range conditions {
-		if plan.ColumnsOf(c).Intersects(missing) || len(row) > 0 && mayFail(c) {
+		if plan.ColumnsOf(c).Intersects(missing) || (len(row) > 0 && mayFail(c)) {
 			row = append(row, c)
 		} else {
 			entry = append(entry, c)

@@ -132,7 +132,10 @@ func (o *optimizer) searchFor(scan *plan.Scan, conditions, known []plan.Scalar) 
 		for i := 0; i < len(keys) && part == nil; i++ {
 			if !keys[i].class.ComparesValues(keys[i].value.Type()) {
 				part = o.operatorSearch(scan, &keys[i], c)
-			} else if part = o.comparisonSearch(scan, &keys[i], c); part != nil {
+				continue
+			}
+			part = o.comparisonSearch(scan, &keys[i], c)
+			if part != nil {
 				compared = append(compared, c)
 			}
 		}
@@ -303,11 +306,13 @@ func (o *optimizer) useNearestSearch(n plan.Node, limit *plan.Limit) plan.Node {
 	case *plan.Project:
 		below = o.useNearestSearch(x.Input, limit)
 	case *plan.IndexJoin:
-		if below = x.Input; len(x.Filter) == 0 {
+		below = x.Input
+		if len(x.Filter) == 0 {
 			below = o.useNearestSearch(x.Input, limit)
 		}
 	case *plan.Sort:
-		if below = x.Input; !x.Keys[0].Descending && !x.Keys[0].NullsFirst {
+		below = x.Input
+		if !x.Keys[0].Descending && !x.Keys[0].NullsFirst {
 			below = o.nearestBelow(x.Input, x.Keys[0].ID, limit)
 		}
 	default:
@@ -347,7 +352,7 @@ func (o *optimizer) nearestBelow(n plan.Node, id plan.ColumnID, limit *plan.Limi
 // nearestScan is nearestRows for a scan of one table.
 func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *plan.Limit) plan.Node {
 	if !hasInvertedIndex(scan.Table) || scan.Index != &scan.Table.Primary || scan.Spans != nil ||
-		plan.IsVolatile(limit.Count) || limit.Offset != nil && plan.IsVolatile(limit.Offset) {
+		plan.IsVolatile(limit.Count) || (limit.Offset != nil && plan.IsVolatile(limit.Offset)) {
 		return scan
 	}
 	// The search reads about as many rows as it takes to find enough that pass the filter.

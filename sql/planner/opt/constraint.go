@@ -68,8 +68,8 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 		if !ok || !own.Has(v.ID) {
 			return nil
 		}
-		if plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 ||
-			plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
+		if (plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1) ||
+			(plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size) {
 			return v
 		}
 		if v.T.OID == x.Cast.To.OID && x.Cast.To.Typmod == -1 && v.T.CollatesLike(x.Cast.To) {
@@ -78,7 +78,7 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 		if v.T.OID == types.CidrOID && x.Cast.To.OID == types.InetOID {
 			return v
 		}
-		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
+		if (v.T.OID == types.OIDTypeOID && x.Cast.Relabel) || (x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID) {
 			return v
 		}
 	}
@@ -101,7 +101,8 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	}
 	name, column, value := x.Function.Comparison(), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {
-		if column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]; column == nil {
+		column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]
+		if column == nil {
 			return nil
 		}
 		if name == "" {

@@ -39,7 +39,7 @@ func (o *optimizer) readStatistics() error {
 		if err != nil {
 			return err
 		}
-		if s != nil && (t.Hierarchy == nil || t.IsPartitioned() && s.Rows > 0) { // A parent's own rows say little.
+		if s != nil && (t.Hierarchy == nil || (t.IsPartitioned() && s.Rows > 0)) { // A parent's own rows say little.
 			o.statistics[id] = s
 		}
 	}
@@ -50,7 +50,7 @@ func (o *optimizer) readStatistics() error {
 // time, which is often the reason for reading it, so later statistics must not make a full scan look cheap.
 func (o *optimizer) statisticsOf(t *catalog.Table) (*statistics.Table, error) {
 	s, err := o.options.Resolver.Statistics(o.Context(), t)
-	if err != nil || t.Past == nil || s != nil && (s.Rows >= pastRows || s.At != 0 && s.At <= t.Past.At.WallTime) {
+	if err != nil || t.Past == nil || (s != nil && (s.Rows >= pastRows || (s.At != 0 && s.At <= t.Past.At.WallTime))) {
 		return s, err
 	}
 	return &statistics.Table{Rows: pastRows}, nil
@@ -146,7 +146,7 @@ func (o *optimizer) restrict(c plan.Scalar) *restriction {
 		return nil
 	}
 	k := o.constrain(c, own)
-	if k == nil || isPattern(c) && !isPrefix(c) {
+	if k == nil || (isPattern(c) && !isPrefix(c)) {
 		return nil
 	}
 	r := &restriction{
@@ -309,12 +309,12 @@ func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 		return false
 	}
 	for _, b := range r.low {
-		if d, ok := compare(b.Value); !ok || d < 0 || d == 0 && !b.Inclusive {
+		if d, ok := compare(b.Value); !ok || d < 0 || (d == 0 && !b.Inclusive) {
 			return false
 		}
 	}
 	for _, b := range r.high {
-		if d, ok := compare(b.Value); !ok || d > 0 || d == 0 && !b.Inclusive {
+		if d, ok := compare(b.Value); !ok || d > 0 || (d == 0 && !b.Inclusive) {
 			return false
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // sameOrder reports whether values of two types can be compared with each other without conversion.
 func sameOrder(a, b *types.T) bool {
-	return a.OID == b.OID || plan.IsText(a) && plan.IsText(b) || plan.IsInteger(a) && plan.IsInteger(b)
+	return a.OID == b.OID || (plan.IsText(a) && plan.IsText(b)) || (plan.IsInteger(a) && plan.IsInteger(b))
 }
 
 // predictedValue returns the value that an expression will probably have during execution, and false if that cannot be
@@ -61,7 +61,7 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		}
 	case *plan.Cast:
 		to := e.Cast.To
-		mayRunCode := to.HasDomain() || to.OID >= types.OID(catalog.FirstUserID) && to.Category != 'E'
+		mayRunCode := to.HasDomain() || (to.OID >= types.OID(catalog.FirstUserID) && to.Category != 'E')
 		if k, ok := e.Input.(*plan.Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null && !mayRunCode {
 			if d, err := e.Cast.Eval(o.logical.Types, k.Value); err == nil {
 				return &plan.Constant{Value: d, T: to}

@@ -114,7 +114,8 @@ func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
 	}
 	costs := make(map[plan.Scalar]int, len(conditions))
 	for _, c := range conditions {
-		if costs[c] = plan.EvaluationCost(c); plan.IsUnexpired(c) {
+		costs[c] = plan.EvaluationCost(c)
+		if plan.IsUnexpired(c) {
 			costs[c] = -1 // No condition may fail because of an expired row.
 		}
 	}

@@ -46,7 +46,7 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 		n.Pruning = append(n.Pruning, plan.KeySet{Spans: p.spans})
 		used := slices.Index(p.used, true)
 		for i := len(conditions) - 1; i >= 0; i-- {
-			if p.used[i] || used < 0 && i == 0 {
+			if p.used[i] || (used < 0 && i == 0) {
 				conditions = slices.Delete(conditions, i, i+1)
 			}
 		}
@@ -55,8 +55,8 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 		if x, ok := c.(*plan.AnyAll); ok && !x.All && x.Operator.IsEquality() && o.usableValue(x.Array, own) {
 			v, element := indexedColumn(x.Left, own), x.Array.Type().Elem
 			if v != nil && v.ID == plan.FindColumn(scan.Columns, key.Columns[0].Column) && element != nil &&
-				(element.OID == v.T.OID || plan.IsText(element) && plan.IsText(v.T) ||
-					plan.IsInteger(element) && plan.IsInteger(v.T) && element.Size <= v.T.Size) {
+				(element.OID == v.T.OID || (plan.IsText(element) && plan.IsText(v.T)) ||
+					(plan.IsInteger(element) && plan.IsInteger(v.T) && element.Size <= v.T.Size)) {
 				n.Pruning = append(n.Pruning, plan.KeySet{AnyOf: x.Array})
 			}
 		}
@@ -287,7 +287,8 @@ func (o *optimizer) hideExpired(scan *plan.Scan) (added bool) {
 		return false
 	}
 	id := plan.FindColumn(scan.Columns, expiry.Column)
-	if added = id == 0; added {
+	added = id == 0
+	if added {
 		column := scan.Table.Column(expiry.Column)
 		id = o.NewColumn(column.Name, column.Type)
 		scan.Columns = append(scan.Columns, plan.TableColumn{ID: id, Column: column.ID})

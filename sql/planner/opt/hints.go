@@ -208,8 +208,8 @@ func (o *optimizer) accessViolation(h *boundHint, a plan.Access) int {
 	case h == nil, o.lacksIndexes(h, a): // A hint that names indexes applies to the members that have them.
 		return 0
 	case h.Negated:
-		if a.Method == h.Method && (a.Method != hint.SeqScan || a.Also == 0) ||
-			a.Method == hint.IndexOnlyScan && h.Method == hint.IndexScan {
+		if (a.Method == h.Method && (a.Method != hint.SeqScan || a.Also == 0)) ||
+			(a.Method == hint.IndexOnlyScan && h.Method == hint.IndexScan) {
 			return violation
 		}
 		return 0
@@ -242,7 +242,7 @@ func (h *boundHint) forbids(s *shape) bool {
 			return !h.Negated && j.splitBy(s.leaves) && !j.splitBy(s.outer.leaves) && !j.splitBy(s.inner.leaves)
 		case h.Kind == hint.Join:
 			return (s.method == h.Method) == h.Negated ||
-				s.method == hint.ReducedJoin && h.Method == hint.HashJoin // It includes one.
+				(s.method == hint.ReducedJoin && h.Method == hint.HashJoin) // It includes one.
 		}
 		return !sameLeaves(j.outer, s.outer.leaves) && (h.Directed || !sameLeaves(j.inner, s.outer.leaves))
 	})
@@ -284,7 +284,7 @@ func (o *optimizer) checkHint(h *boundHint, d *description) (problem string, abs
 		}
 	case h.joins == nil && h.ambiguous:
 		return "a name in it is ambiguous", false
-	case h.joins == nil || h.Kind == hint.Rows && !h.applied:
+	case h.joins == nil || (h.Kind == hint.Rows && !h.applied):
 		return "the plan does not join these relations", true
 	case h.Kind != hint.Rows && !h.Negated && slices.ContainsFunc(h.joins, isMissing):
 		return "the relations cannot be joined in this order", false

@@ -121,7 +121,7 @@ func (g *joinGraph) correctRows(o *optimizer, set relationSet, rows float64) flo
 // returns nil if there are no such joins, or if they lead to no complete order.
 func (g *joinGraph) searchLeading(o *optimizer, all relationSet) *group {
 	// A relation without a name may belong between the named ones, which the exhaustive search can find out.
-	if o.hints == nil || len(g.relations) <= maxExhaustive && slices.ContainsFunc(g.leaves, leafSet.Empty) {
+	if o.hints == nil || (len(g.relations) <= maxExhaustive && slices.ContainsFunc(g.leaves, leafSet.Empty)) {
 		return nil
 	}
 	parts := g.components()

@@ -82,7 +82,7 @@ func isJoinInPostgres(c plan.Scalar) bool {
 		c = not.Argument
 	}
 	sub, ok := c.(*plan.Subquery)
-	return ok && !sub.Nested && (sub.Kind == plan.Exists || sub.Kind == plan.Any && !negated && len(sub.Outer) == 0)
+	return ok && !sub.Nested && (sub.Kind == plan.Exists || (sub.Kind == plan.Any && !negated && len(sub.Outer) == 0))
 }
 
 // isPlainJoinInput reports whether a lateral subquery only filters, projects and joins. PostgreSQL too turns such a

@@ -84,7 +84,7 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 	fits := relationsIn(n, room+1) <= room
 	switch x := n.(type) {
 	case *plan.Join:
-		if x.Lateral || !fits && len(g.relations) > 0 {
+		if x.Lateral || (!fits && len(g.relations) > 0) {
 			break
 		}
 		var left, right relationSet
@@ -190,7 +190,8 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 			}
 		}
 		for _, l := range x.Links {
-			if a, b := sets[l[0]], sets[l[1]]; a == sets[next] && b.within(done) || b == sets[next] && a.within(done) {
+			a, b := sets[l[0]], sets[l[1]]
+			if (a == sets[next] && b.within(done)) || (b == sets[next] && a.within(done)) {
 				g.connect(joinEdge{left: done, right: sets[next], eligible: a&-a | b&-b})
 				connected = true
 			}
@@ -215,7 +216,7 @@ func (g *joinGraph) nextInput(x *plan.JoinGroup, sets, uses []relationSet, place
 			return u&set != 0 && u&done != 0 && u.within(done|set)
 		}) ||
 			slices.ContainsFunc(x.Links, func(l [2]int) bool {
-				return l[0] == i && placed[l[1]] || l[1] == i && placed[l[0]]
+				return (l[0] == i && placed[l[1]]) || (l[1] == i && placed[l[0]])
 			}) {
 			return i
 		}
@@ -307,7 +308,7 @@ func (g *joinGraph) crossing(left, right relationSet) (edges []*joinEdge, swappe
 		if !e.eligible.within(set) || e.eligible.within(left) || e.eligible.within(right) {
 			continue
 		}
-		if !e.holds(set) || len(edges) > 0 && (e.kind != plan.Inner || edges[0].kind != plan.Inner) {
+		if !e.holds(set) || (len(edges) > 0 && (e.kind != plan.Inner || edges[0].kind != plan.Inner)) {
 			return nil, false, false
 		}
 		if e.kind != plan.Inner {

@@ -20,7 +20,7 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 			o.addVirtualLookupJoin(c, g, p.swapped())
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 			if _, isUnion := unprojected(p.left.node).(*plan.SetOperation); isUnion || isScan(p.left.node) ||
-				p.left.node != nil && readsVirtual(p.left.node) {
+				(p.left.node != nil && readsVirtual(p.left.node)) {
 				o.addParameterizedJoin(c, g, p.swapped())
 			}
 		case plan.Left:
@@ -48,7 +48,7 @@ func (p *joinPair) swapped() *joinPair {
 // false if that is not possible.
 func (o *optimizer) comparedForms(l, r plan.Scalar) (a, b plan.Scalar, ok bool) {
 	lt, rt := l.Type(), r.Type()
-	if lt.OID == rt.OID || plan.IsText(lt) && plan.IsText(rt) {
+	if lt.OID == rt.OID || (plan.IsText(lt) && plan.IsText(rt)) {
 		return plan.StripTextCast(l), plan.StripTextCast(r), true
 	}
 	if cast, found := types.FindCast(lt, rt, types.ImplicitCast); found && plan.IsInteger(lt) && plan.IsInteger(rt) {
@@ -62,7 +62,7 @@ func (o *optimizer) comparedForms(l, r plan.Scalar) (a, b plan.Scalar, ok bool) 
 
 // addHashJoin adds a hash join that builds its table from the right input.
 func (o *optimizer) addHashJoin(c *candidates, g *group, p *joinPair, kind plan.JoinKind) {
-	if len(p.equalLeft) == 0 || p.nullAware && (len(p.rest) > 0 || len(p.equalLeft) != 1) {
+	if len(p.equalLeft) == 0 || (p.nullAware && (len(p.rest) > 0 || len(p.equalLeft) != 1)) {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
@@ -214,7 +214,7 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 // an index of the left table. That is cheap if the right input is small.
 func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	_, isVirtual := p.left.node.(*plan.VirtualScan)
-	if _, ok := p.left.node.(*plan.Scan); !ok && !isVirtual || len(p.rest) > 0 || len(p.equalRight) == 0 {
+	if _, ok := p.left.node.(*plan.Scan); (!ok && !isVirtual) || len(p.rest) > 0 || len(p.equalRight) == 0 {
 		return
 	}
 	var keys []plan.ColumnID
@@ -278,7 +278,7 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	if len(p.equalLeft) == 0 && !searches {
 		return
 	}
-	if o.replanning >= maxReplanning || !searches && !o.worthParameterizing(p) {
+	if o.replanning >= maxReplanning || (!searches && !o.worthParameterizing(p)) {
 		return
 	}
 	inputs := []plan.Node{o.best(p.left, required{fraction: c.fraction})}

@@ -66,7 +66,8 @@ func (g *joinGraph) pair(o *optimizer, to, left, right *group, a, b relationSet)
 // join is like pair, but applies the given edges without checking them.
 func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet, edges []*joinEdge) *group {
 	p := &joinPair{kind: edges[0].kind, nullAware: edges[0].nullAware, left: left, right: right}
-	if p.rightTree = right.node; right.node == nil && p.kind != plan.Inner && edges[0].right == b {
+	p.rightTree = right.node
+	if right.node == nil && p.kind != plan.Inner && edges[0].right == b {
 		p.rightTree = edges[0].rightTree
 	}
 	for k, e := range edges {
@@ -119,7 +120,7 @@ func isImplied(edges []*joinEdge, k int) bool {
 	own := between(e.eligible)
 	for i, x := range edges {
 		if i != k && x.class == e.class {
-			if n := between(x.eligible); n > own || n == own && i < k {
+			if n := between(x.eligible); n > own || (n == own && i < k) {
 				return true
 			}
 		}

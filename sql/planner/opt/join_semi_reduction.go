@@ -18,7 +18,7 @@ const maxParameterizedRows = 32
 func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, left plan.Node) {
 	l := left.Estimated()
 	if _, plain := p.right.node.(*plan.Scan); plain || p.kind == plan.Right ||
-		(c.fraction < 1 || l.Rows <= maxParameterizedRows) && !o.wantsReduction() {
+		((c.fraction < 1 || l.Rows <= maxParameterizedRows) && !o.wantsReduction()) {
 		return
 	}
 	outer := &plan.CTE{Name: "outer_rows", Columns: plan.UniqueIDs(left.Output()), OuterRows: true}

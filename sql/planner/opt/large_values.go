@@ -79,9 +79,9 @@ func (o *optimizer) leaveUnreadIn(w rowChange, indexes []*catalog.Index, used pl
 	var unread []catalog.ColumnID
 	for _, c := range *w.old {
 		final := plan.FindColumn(*w.new, c.Column)
-		isKept := w.event == catalog.OnDelete || plan.FindColumn(assigned, c.Column) == c.ID &&
-			(final == c.ID || triggers != nil && !used.Has(final) &&
-				plan.FindColumn(triggers.Result, c.Column) == final)
+		isKept := w.event == catalog.OnDelete || (plan.FindColumn(assigned, c.Column) == c.ID &&
+			(final == c.ID || (triggers != nil && !used.Has(final) &&
+				plan.FindColumn(triggers.Result, c.Column) == final)))
 		// The members of a hierarchy supply the columns that the statement uses afterwards.
 		if isKept && plan.MayLeaveUnread(t, c.Column, indexes) && !slices.Contains(*w.unread, c.Column) &&
 			(t.Hierarchy == nil || !used.Has(c.ID)) {

@@ -17,8 +17,8 @@ func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Nod
 	in := o.best(g.inputs[0], wanted)
 	t := x.Tables[0]
 	// FOR KEY SHARE must compare both versions of a row to tell whether it needs a recheck.
-	if len(x.Tables) > 1 || t.Strength != 0 || x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare ||
-		x.Implicit && scansWholeTable(in) {
+	if len(x.Tables) > 1 || t.Strength != 0 || (x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare) ||
+		(x.Implicit && scansWholeTable(in)) {
 		return lockAbove(x, in)
 	}
 	locked, ok := lockScan(in, t)
@@ -45,7 +45,8 @@ func scansWholeTable(n plan.Node) bool {
 // lockAbove plans a LockRows node, which locks rows after in has read them.
 func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	n := *x
-	if n.Input = in; len(x.Tables) == 1 {
+	n.Input = in
+	if len(x.Tables) == 1 {
 		n.Input = markCandidates(in, x.Tables[0])
 	}
 	e := in.Estimated()

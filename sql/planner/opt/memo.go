@@ -158,7 +158,7 @@ func (c *candidates) add(n plan.Node) {
 	}
 	e := n.Estimated()
 	cost, violations := c.costOf(e.Startup, e.Cost), c.o.violations(n)
-	if c.plan == nil || violations < c.violations || violations == c.violations && cost < c.cost {
+	if c.plan == nil || violations < c.violations || (violations == c.violations && cost < c.cost) {
 		c.plan, c.cost, c.violations = n, cost, violations
 	}
 }

@@ -108,7 +108,8 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 			input = joined
 			continue
 		}
-		if c, input = o.decorrelate(c, input); plan.HasSubquery(c) {
+		c, input = o.decorrelate(c, input)
+		if plan.HasSubquery(c) {
 			c, bounds = o.hoistBounds(c, input, bounds)
 		}
 		rest = append(rest, o.expandColumnList(c))
@@ -194,7 +195,7 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 		return !x.Value.Null
 	case *plan.Cast: // Others can yield NULL, such as that of an infinite timestamp to time.
 		from, to := x.Input.Type(), x.Cast.To
-		return (x.Cast.Relabel || isNumber(from) && isNumber(to) || plan.IsText(to)) && o.neverNull(n, x.Input)
+		return (x.Cast.Relabel || (isNumber(from) && isNumber(to)) || plan.IsText(to)) && o.neverNull(n, x.Input)
 	case *plan.Variable:
 		return plan.ColumnNeverNull(n, x.ID)
 	}
@@ -219,7 +220,7 @@ func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 						at := slices.IndexFunc(ix.Columns, func(k catalog.IndexColumn) bool {
 							return k.Column == c.Column
 						})
-						return at == 0 || at > 0 && fixesColumns(s, ix.Columns[:at])
+						return at == 0 || (at > 0 && fixesColumns(s, ix.Columns[:at]))
 					})
 			}
 		}

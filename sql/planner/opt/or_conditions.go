@@ -108,7 +108,7 @@ func (o *optimizer) expandColumnList(c plan.Scalar) plan.Scalar {
 	isColumn := func(s plan.Scalar) bool { return comparedColumn(plan.StripTextCast(s)) != 0 }
 	if !ok || in.Negated || len(in.Items) < 2 || len(in.Items) > maxArms ||
 		slices.ContainsFunc(in.Items, func(s plan.Scalar) bool { return !isColumn(s) }) ||
-		!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left)) ||
+		(!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left))) ||
 		!o.Apply(plan.ExpandColumnList) {
 		return c
 	}

@@ -11,7 +11,7 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	o.Poll()
 	switch x := n.(type) {
 	case *plan.Scan:
-		if x.Nearest != nil || x.Search != nil && x.Index.Shards > 0 {
+		if x.Nearest != nil || (x.Search != nil && x.Index.Shards > 0) {
 			break
 		}
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
@@ -28,7 +28,7 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 		if x.BindsValues() {
 			return o.provided(x.Right)
 		}
-		if x.Lateral || x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full {
+		if x.Lateral || (x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full) {
 			return o.provided(x.Left)
 		}
 	case *plan.SetOperation:
@@ -158,7 +158,7 @@ func (o *optimizer) ordered(
 		}
 		have := provided[i]
 		if have.Descending != want.Descending ||
-			have.NullsFirst != want.NullsFirst && !planColumnNeverNull(n, have.ID) {
+			(have.NullsFirst != want.NullsFirst && !planColumnNeverNull(n, have.ID)) {
 			return false
 		}
 		seen.Add(have.ID)
@@ -177,7 +177,7 @@ func keyIsCovered(n plan.Node, seen, constants plan.ColumnSet) bool {
 	}
 	for _, k := range scan.Table.Primary.Columns {
 		id := plan.FindColumn(scan.Columns, k.Column)
-		if id == 0 || !seen.Has(id) && !constants.Has(id) {
+		if id == 0 || (!seen.Has(id) && !constants.Has(id)) {
 			return false
 		}
 	}

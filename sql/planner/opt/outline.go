@@ -95,7 +95,7 @@ func (o *optimizer) commonAccess(accesses []plan.Access) (method hint.Method, in
 	root := o.Relations[first.Relation-1].Table
 	usesOwn := func(a plan.Access) bool { return a.Method != hint.SeqScan && o.parentIndex(a, a.Indexes[0]) == nil }
 	if root.Hierarchy != nil &&
-		(first.Method != hint.SeqScan || root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwn)) {
+		(first.Method != hint.SeqScan || (root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwn))) {
 		accesses = slices.DeleteFunc(accesses, func(a plan.Access) bool { return a.Method != first.Method })
 	}
 	common := first.Method | first.Also
@@ -131,7 +131,10 @@ func (o *optimizer) parentIndex(a plan.Access, ix *catalog.Index) (found *catalo
 	}
 	root = root.Named()
 	same := func(own, other catalog.ColumnID) bool {
-		return own == 0 && other == 0 || own != 0 && other != 0 && a.Table.Column(own).Name == root.Column(other).Name
+		if own == 0 || other == 0 {
+			return own == other
+		}
+		return a.Table.Column(own).Name == root.Column(other).Name
 	}
 	for _, p := range allIndexes(root) {
 		if p.OID != 0 && (p.OID == ix.Parent || p.OID == ix.OID) {

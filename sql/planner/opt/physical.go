@@ -219,7 +219,8 @@ func (o *optimizer) addLateralJoin(c *candidates, g *group, x *plan.Join) {
 	}
 	right := allRowsAnyOrder
 	if x.BindsValues() {
-		if below, right.fraction = allRowsAnyOrder, c.fraction; g.inputs[1].hasKeys(c.order) {
+		below, right.fraction = allRowsAnyOrder, c.fraction
+		if g.inputs[1].hasKeys(c.order) {
 			right.order = c.order
 		}
 	}
@@ -360,7 +361,7 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 		input, items = p.Input, p.Items
 	}
 	scan, ok := input.(*plan.Scan)
-	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 || items != nil && plan.NodeIsVolatile(x.Input) {
+	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 || (items != nil && plan.NodeIsVolatile(x.Input)) {
 		return nil
 	}
 	var all plan.Node

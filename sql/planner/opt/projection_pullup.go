@@ -78,7 +78,7 @@ func (o *optimizer) takeItems(
 	values := map[plan.ColumnID]plan.Scalar{}
 	var stay []plan.Item
 	for _, i := range p.Items {
-		if needed.Has(i.ID) || !may(i.Value) || used.Has(i.ID) && plan.HasSubquery(i.Value) {
+		if needed.Has(i.ID) || !may(i.Value) || (used.Has(i.ID) && plan.HasSubquery(i.Value)) {
 			stay = append(stay, i)
 			continue
 		}
@@ -91,7 +91,8 @@ func (o *optimizer) takeItems(
 		!o.Apply(plan.PullUpProjections) {
 		return plan.ColumnSetOf((*side).Output()...)
 	}
-	if *side = p.Input; len(stay) > 0 {
+	*side = p.Input
+	if len(stay) > 0 {
 		*side = &plan.Project{Input: p.Input, Keep: plan.UniqueIDs(p.Input.Output()), Items: stay}
 	}
 	moved := func(s plan.Scalar) plan.Scalar { return o.refold(plan.Substitute(s, values)) }

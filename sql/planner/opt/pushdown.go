@@ -132,7 +132,7 @@ func (o *optimizer) keepsGroups(s plan.Scalar, keys plan.ColumnSet) bool {
 	}
 	isCompared := func(x plan.Scalar, by *types.Bound, side int) bool {
 		v, ok := plan.StripTextCast(x).(*plan.Variable)
-		return ok && by.Compares != "" && by.Args[side].CollatesLike(v.T) || keeps(x)
+		return (ok && by.Compares != "" && by.Args[side].CollatesLike(v.T)) || keeps(x)
 	}
 	switch x := s.(type) {
 	case *plan.And:
@@ -469,7 +469,7 @@ func (o *optimizer) connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 			return u.Intersects(own) && u.Intersects(have)
 		}) ||
 			slices.ContainsFunc(g.Links, func(l [2]int) bool {
-				return l[0] == i && positions[l[1]] > 0 || l[1] == i && positions[l[0]] > 0
+				return (l[0] == i && positions[l[1]] > 0) || (l[1] == i && positions[l[0]] > 0)
 			})
 	}
 	out := &plan.JoinGroup{On: g.On}

@@ -119,7 +119,8 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 		matched := plan.Item{ID: r.o.NewColumn("matched", types.Boolean), Value: plan.BoolConstant(true)}
 		nulls = append(slices.Clip(nulls), matched.ID)
 		outer := r.computed
-		if r.computed = readsNoRelation(other); r.computed {
+		r.computed = readsNoRelation(other)
+		if r.computed {
 			r.Steps = append(r.Steps, plan.RecheckStep{Items: []plan.Item{matched}}) // It may have a row only now.
 		}
 		r.add(other, nulls)
@@ -183,7 +184,7 @@ func (r *recheckBuilder) addUnion(x *plan.SetOperation, nulls []plan.ColumnID) {
 
 // mustRepeat reports whether a recheck evaluates an expression. locked says that its node is above a locked table.
 func (r *recheckBuilder) mustRepeat(s plan.Scalar, locked bool) bool {
-	return r.computed || plan.ColumnsOf(s).Intersects(r.changing) || locked && plan.IsVolatile(s)
+	return r.computed || plan.ColumnsOf(s).Intersects(r.changing) || (locked && plan.IsVolatile(s))
 }
 
 // addConditions adds a step for those of the conditions that must be tested again, and reports whether there are any.

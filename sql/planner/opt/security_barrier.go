@@ -71,7 +71,7 @@ func (e *exposure) add(n plan.Node, final bool) {
 
 func (e *exposure) addSubqueries(s plan.Scalar) {
 	if q, ok := s.(*plan.Subquery); ok {
-		e.all = e.all || q.Comparison != nil && !plan.IsLeakproof(q.Comparison)
+		e.all = e.all || (q.Comparison != nil && !plan.IsLeakproof(q.Comparison))
 		e.add(q.Query, false)
 	}
 	plan.VisitChildren(s, e.addSubqueries)

@@ -68,7 +68,7 @@ func (o *optimizer) dependsOnValues(c plan.Scalar) bool {
 				})
 		})
 	}
-	if (isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty() || choosesByParameter(c)) &&
+	if ((isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty()) || choosesByParameter(c)) &&
 		anyIndex(isKey) {
 		return true
 	}
@@ -81,7 +81,7 @@ func (o *optimizer) dependsOnValues(c plan.Scalar) bool {
 func isKey(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
 	return slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
 		key := t.Column(k.Column)
-		return k.Column == column || key != nil && slices.Contains(key.Uses, column)
+		return k.Column == column || (key != nil && slices.Contains(key.Uses, column))
 	})
 }
 

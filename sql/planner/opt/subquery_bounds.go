@@ -21,7 +21,8 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 			for i := range parts {
 				parts[i], items = o.hoistBounds(parts[i], input, items)
 			}
-			if arm = parts[0]; len(parts) > 1 {
+			arm = parts[0]
+			if len(parts) > 1 {
 				arm = &plan.And{Arguments: parts}
 			}
 			hoisted.Arguments = append(hoisted.Arguments, arm)
@@ -68,7 +69,7 @@ func (o *optimizer) hoistSubqueries(value plan.Scalar, items []plan.Item, onlyUn
 			return s // The subquery may not be reached.
 		case *plan.Subquery:
 			if x.Kind != plan.One || len(x.Outer) > 0 ||
-				onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) || !o.Apply(plan.HoistBounds) {
+				(onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{})) || !o.Apply(plan.HoistBounds) {
 				return s
 			}
 			item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}

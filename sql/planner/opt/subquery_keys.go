@@ -21,7 +21,8 @@ func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
 		return plan.MapNode(n, o.materializeKeys, keepScalar)
 	}
 	var tables []plan.WithQuery
-	if n = o.extractKeys(n, &tables); tables != nil {
+	n = o.extractKeys(n, &tables)
+	if tables != nil {
 		return &plan.With{CTEs: tables, Input: n}
 	}
 	return n

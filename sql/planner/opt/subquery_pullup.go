@@ -52,7 +52,7 @@ func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, 
 			return o.pullUp(x.Input, e)
 		}
 	case *plan.DistinctRows:
-		if e == anyRow || !x.Ordered && e == anyCopies {
+		if e == anyRow || (!x.Ordered && e == anyCopies) {
 			return o.pullUp(x.Input, e)
 		}
 		if x.Ordered {
@@ -140,7 +140,7 @@ func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Sc
 		input, order = sorted.Input, sorted.Keys
 	}
 	grouped, on, ok := o.pullUpUnindexed(input)
-	if !ok || len(order) == 0 && x.WithTies || len(order) > 0 && indexBeginsWith(input, order[0].ID) {
+	if !ok || (len(order) == 0 && x.WithTies) || (len(order) > 0 && indexBeginsWith(input, order[0].ID)) {
 		return nil, nil, false
 	}
 	count, rows := x.Count.(*plan.Constant).Value.I, grouped.Input

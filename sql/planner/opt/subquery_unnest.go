@@ -37,7 +37,7 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	_, isVirtual := input.(*plan.VirtualScan)
 	runsOnce := isVirtual && len(sub.Outer) == 0 && sub.Kind == plan.Any && !negated
 	if slices.ContainsFunc(sub.Left, func(l plan.Scalar) bool { return plan.HasSubquery(l) || plan.IsVolatile(l) }) ||
-		!runsOnce && plan.NodeIsVolatile(sub.Query) {
+		(!runsOnce && plan.NodeIsVolatile(sub.Query)) {
 		return nil, false
 	}
 	if sub.Kind != plan.Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
@@ -49,7 +49,7 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		return nil, false // The executor hashes the rows, whereas the join would have to compare all pairs.
 	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
-	if sub.Kind == plan.Any && negated || sub.Kind == plan.All && !negated {
+	if (sub.Kind == plan.Any && negated) || (sub.Kind == plan.All && !negated) {
 		j.Kind = plan.Anti
 	}
 	switch sub.Kind {
@@ -255,7 +255,7 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 		return e
 	}
 	own := columnsWithin(e.Query)
-	if own.Intersects(o.joinedColumns) || guarded && !o.needsFullScanPerRow(e) {
+	if own.Intersects(o.joinedColumns) || (guarded && !o.needsFullScanPerRow(e)) {
 		return e
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
@@ -394,7 +394,7 @@ func (o *optimizer) joinArray(e *plan.Subquery, query, input plan.Node) (plan.Sc
 	collect, err := types.ResolveFunction("array_agg", []*types.T{element}, nil, false)
 	// Decline if the elements are themselves arrays, because array_agg fails if their dimensions differ. Also decline
 	// if the query has a sort whose order was not found above.
-	if err != nil || element.Elem != nil || order == nil && hasSort(query) {
+	if err != nil || element.Elem != nil || (order == nil && hasSort(query)) {
 		return nil, nil, false
 	}
 	grouped, on, ok := o.pullUpUnindexed(query)

@@ -34,7 +34,7 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 				return n
 			}
 		case *plan.Window:
-			if len(y.PartitionBy) > 0 || len(y.OrderBy) == 0 || sort != nil && !o.hasWindowOrder(sort, y) ||
+			if len(y.PartitionBy) > 0 || len(y.OrderBy) == 0 || (sort != nil && !o.hasWindowOrder(sort, y)) ||
 				slices.ContainsFunc(y.Functions, looksAhead) || !o.Apply(plan.LimitWindow) {
 				return n
 			}
@@ -56,9 +56,9 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 func (o *optimizer) hasWindowOrder(sort *plan.Sort, w *plan.Window) bool {
 	return slices.EqualFunc(sort.Keys, w.OrderBy, func(a, b plan.OrderKey) bool {
 		value := o.projectedValue(sort.Input, a.ID)
-		return a == b || a.Descending == b.Descending && a.NullsFirst == b.NullsFirst && !plan.IsVolatile(value) &&
+		return a == b || (a.Descending == b.Descending && a.NullsFirst == b.NullsFirst && !plan.IsVolatile(value) &&
 			o.TypeOf(a.ID).Collation == o.TypeOf(b.ID).Collation &&
-			plan.EqualScalars(value, o.projectedValue(w.Input, b.ID))
+			plan.EqualScalars(value, o.projectedValue(w.Input, b.ID)))
 	})
 }
 
@@ -84,7 +84,7 @@ func looksAhead(f plan.WindowItem) bool {
 	if f.Function.Window == nil {
 		// Subtracting an interval such as '1 month -30 days' can give a later time.
 		end := f.Frame.End
-		return end.Kind > plan.CurrentRow || end.Offset != nil && end.Offset.Type().OID == types.IntervalOID
+		return end.Kind > plan.CurrentRow || (end.Offset != nil && end.Offset.Type().OID == types.IntervalOID)
 	}
 	return !f.Function.Has(types.LooksOnlyBack)
 }

@@ -114,6 +114,6 @@ func IsInteger(t *types.T) bool {
 // EqualityIsIdentity reports whether equal values of a type are indistinguishable. That is not so for numeric, for
 // example, where 1.0 equals 1.00.
 func EqualityIsIdentity(t *types.T) bool {
-	return IsInteger(t) || IsText(t) && !t.Collation.IsNondeterministic() || t.OID == types.DateOID ||
+	return IsInteger(t) || (IsText(t) && !t.Collation.IsNondeterministic()) || t.OID == types.DateOID ||
 		t.OID == types.UUIDOID || t.OID == types.BooleanOID
 }

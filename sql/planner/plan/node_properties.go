@@ -23,7 +23,7 @@ func (b *Builder) IsUnique(n Node, columns ColumnSet) bool {
 		return b.IsUnique(x.Input, columns)
 	case *Limit:
 		n, known := ConstantLimit(x)
-		return known && n <= 1 && !x.WithTies || b.IsUnique(x.Input, columns)
+		return (known && n <= 1 && !x.WithTies) || b.IsUnique(x.Input, columns)
 	case *LockRows:
 		return b.IsUnique(x.Input, columns)
 	case *With:
@@ -69,7 +69,7 @@ func (b *Builder) IsUnique(n Node, columns ColumnSet) bool {
 func scanHasKey(x *Scan, ix *catalog.Index, columns ColumnSet) bool {
 	return !slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
 		id := FindColumn(x.Columns, k.Column)
-		return id == 0 || !columns.Has(id) || !ColumnNeverNull(x, id) && !comparedWithConstant(x.Filter, id)
+		return id == 0 || !columns.Has(id) || (!ColumnNeverNull(x, id) && !comparedWithConstant(x.Filter, id))
 	})
 }
 
@@ -145,17 +145,17 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 				_, plain := i.Value.(*Variable)
 				return !IsVolatile(i.Value) && !slices.ContainsFunc(used.IDs(), func(u ColumnID) bool {
 					// An expression can give different results for equal values, such as the numerics 1.0 and 1.00.
-					return !plain && below.Has(u) && !EqualityIsIdentity(b.TypeOf(u)) ||
+					return (!plain && below.Has(u) && !EqualityIsIdentity(b.TypeOf(u))) ||
 						!b.Determines(x.Input, below, u)
 				})
 			}
 		}
 		return b.Determines(x.Input, below, id)
 	case *Join:
-		return b.Determines(x.Left, columns, id) &&
-			(x.Kind != Right && x.Kind != Full || hasNonNullColumn(x.Left, columns)) ||
-			!x.Lateral && b.Determines(x.Right, columns, id) &&
-				(x.Kind != Left && x.Kind != Full || hasNonNullColumn(x.Right, columns))
+		return (b.Determines(x.Left, columns, id) &&
+			((x.Kind != Right && x.Kind != Full) || hasNonNullColumn(x.Left, columns))) ||
+			(!x.Lateral && b.Determines(x.Right, columns, id) &&
+				((x.Kind != Left && x.Kind != Full) || hasNonNullColumn(x.Right, columns)))
 	case *Filter, *Sort, *Limit, *LockRows, *JoinGroup:
 		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return b.Determines(in, columns, id) })
 	}
@@ -176,7 +176,7 @@ func ColumnNeverNull(n Node, id ColumnID) bool {
 			if c.ID == id {
 				column := x.Table.Column(c.Column)
 				return column != nil &&
-					(column.NeverNull() || x.Table.Primary.IsKeyColumn(c.Column) && !x.Table.StoresAggregateStates())
+					(column.NeverNull() || (x.Table.Primary.IsKeyColumn(c.Column) && !x.Table.StoresAggregateStates()))
 			}
 		}
 		return false

@@ -113,7 +113,7 @@ func SameFunction(a, b *types.Bound) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return (a.Overload == b.Overload || a.OID == b.OID && (a.Routine != nil || a.OID.IsOfExtension())) &&
+	return (a.Overload == b.Overload || (a.OID == b.OID && (a.Routine != nil || a.OID.IsOfExtension()))) &&
 		a.Quantifier == b.Quantifier && a.VariadicArray == b.VariadicArray && a.Collected == b.Collected &&
 		slices.Equal(a.Order, b.Order) && a.Return.Equal(b.Return)
 }

@@ -37,7 +37,7 @@ func IsReproducible(s Scalar) bool {
 		case *Call:
 			member := types.MemberByOID(e.Function.OID)
 			return e.Function.Routine != nil || ReadsCatalog(e.Arguments) || ConvertsFields(e) ||
-				member != nil && member.Volatility != 'i'
+				(member != nil && member.Volatility != 'i')
 		}
 		return false
 	})
@@ -142,7 +142,7 @@ func IsTrue(s Scalar) bool {
 // IsNeverTrue reports whether s is the constant FALSE or NULL.
 func IsNeverTrue(s Scalar) bool {
 	c, ok := s.(*Constant)
-	return ok && (c.Value.Null || c.T.Family == types.BoolFamily && !c.Value.Bool())
+	return ok && (c.Value.Null || (c.T.Family == types.BoolFamily && !c.Value.Bool()))
 }
 
 // IsStrict reports whether a call returns NULL whenever one of its arguments is NULL.
@@ -180,7 +180,8 @@ func EvaluationCost(s Scalar) int {
 	n := 0
 	switch x := s.(type) {
 	case *Call:
-		if n = 1; x.Function.Routine != nil {
+		n = 1
+		if x.Function.Routine != nil {
 			n = routineEvaluationCost
 		}
 	case *Distinct, *NullIf:
@@ -228,7 +229,7 @@ func IsLeakproof(s Scalar) bool {
 		from, to := e.Input.Type(), e.Cast.To
 		widens := from.Family == types.IntFamily && to.Family == types.IntFamily && from.Size <= to.Size &&
 			from.Category == 'N' && to.Category == 'N'
-		return (e.Cast.Relabel && to.Typmod < 0 || widens) && all(e.Input)
+		return ((e.Cast.Relabel && to.Typmod < 0) || widens) && all(e.Input)
 	case *Call:
 		return (e.Function.Leakproof || comparesSafely(e.Function)) && all(e.Arguments...)
 	case *InList:
@@ -249,7 +250,7 @@ func comparesSafely(f *types.Bound) bool {
 	if left.Family == types.ArrayFamily || left.Family == types.TupleFamily {
 		return false
 	}
-	return left.OID == right.OID || left.Category == right.Category && (left.Category == 'N' || left.Category == 'S')
+	return left.OID == right.OID || (left.Category == right.Category && (left.Category == 'N' || left.Category == 'S'))
 }
 
 // maxSubstitutedHeight is the maximum height of an expression tree that takes part in a substitution.

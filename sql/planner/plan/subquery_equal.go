@@ -40,7 +40,7 @@ func (r renaming) same(a, b reflect.Value) bool {
 	}
 	switch a.Kind() {
 	case reflect.Interface:
-		return a.IsNil() && b.IsNil() || !a.IsNil() && !b.IsNil() && r.same(a.Elem(), b.Elem())
+		return (a.IsNil() && b.IsNil()) || (!a.IsNil() && !b.IsNil() && r.same(a.Elem(), b.Elem()))
 	case reflect.Pointer:
 		return r.samePointer(a, b)
 	case reflect.Slice:

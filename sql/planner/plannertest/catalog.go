@@ -174,7 +174,8 @@ func expressionText(text string, at parser.Position) catalog.StoredSQL {
 		case '(':
 			depth++
 		case ')':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return catalog.StoredSQL(rest[begin : i+1])
 			}
 		}

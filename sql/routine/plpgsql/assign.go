@@ -268,7 +268,8 @@ func (c *compiler) isOneSubscript(s span) bool {
 		case t.is("["):
 			depth++
 		case t.is("]"):
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i > 1 && s.begin+i == s.end-1
 			}
 		case t.is(":") && depth == 1:
@@ -325,7 +326,7 @@ const maxArrayInPlace = 1 << 24
 func (f *frame) assignInPlace(s *slot, index int64, value types.Datum) (bool, error) {
 	a := s.value.Array()
 	at, length := index-int64(a.Bounds[0]), int64(len(a.Elems))
-	if at < 0 || at > length || at == length && (length >= maxArrayInPlace || index >= maxArrayInPlace) {
+	if at < 0 || at > length || (at == length && (length >= maxArrayInPlace || index >= maxArrayInPlace)) {
 		return false, nil
 	}
 	growth := value.Size() + types.DatumBytes

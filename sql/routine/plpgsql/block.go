@@ -74,7 +74,7 @@ func (h *handler) matches(code string) bool {
 		if condition == others {
 			return code != pgerror.QueryCanceled && code != assertFailure
 		}
-		return condition == code || strings.HasSuffix(condition, "000") && condition[:2] == code[:2]
+		return condition == code || (strings.HasSuffix(condition, "000") && condition[:2] == code[:2])
 	})
 }
 

@@ -48,7 +48,7 @@ var reserved = strings.Fields(`all begin by case declare else end execute for fo
 // isName reports whether the token can name a variable or a label.
 func (t token) isName() bool {
 	return t.Kind == postgres.QuotedName || t.Kind == postgres.Parameter ||
-		t.Kind == postgres.Word && !slices.Contains(reserved, t.Text)
+		(t.Kind == postgres.Word && !slices.Contains(reserved, t.Text))
 }
 
 // compileFailure is the panic value with which the compiler unwinds.
@@ -83,7 +83,7 @@ func (c *compiler) failNear(t token, message string) {
 // statement.
 func (c *compiler) describe(err error) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
-	if !ok || c.validate && e.Position > 0 {
+	if !ok || (c.validate && e.Position > 0) {
 		return err
 	}
 	described := *e
@@ -209,7 +209,8 @@ func (c *compiler) skipUntil(what string, terminators ...string) span {
 		case t.is("(", "["):
 			depth++
 		case t.is(")", "]"):
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				c.failNear(t, "mismatched parentheses")
 			}
 		case (t.isEnd() || t.is(";")) && depth > 0:
@@ -221,7 +222,8 @@ func (c *compiler) skipUntil(what string, terminators ...string) span {
 				strings.ToUpper(strings.Join(terminators, " or ")), what)
 		}
 	}
-	if s.end = c.next; s.begin == s.end {
+	s.end = c.next
+	if s.begin == s.end {
 		if what == "statement" {
 			c.failNear(c.peek(), "missing SQL statement")
 		}
@@ -373,7 +375,8 @@ const maxDepth = 5000
 
 // statements compiles statements up to the keyword that ends or continues the enclosing construct.
 func (c *compiler) statements() (list []statement) {
-	if c.depth++; c.depth > maxDepth {
+	c.depth++
+	if c.depth > maxDepth {
 		c.failAt(c.peek(), pgerror.StatementTooComplex, "statements are nested too deeply")
 	}
 	for !c.peek().is("end", "else", "when") && (!c.peek().is("elsif", "elseif", "exception") || c.atAssignment()) {
@@ -400,7 +403,7 @@ func (c *compiler) statement() statement {
 		return b
 	case first.is("loop", "while", "for", "foreach"):
 		return c.loop(label)
-	case label != "" || !first.is("if", "case", "execute", "null") && !first.isName():
+	case label != "" || (!first.is("if", "case", "execute", "null") && !first.isName()):
 		c.failNear(first, "syntax error")
 	case first.Kind != postgres.Word:
 		return c.sqlStatement()

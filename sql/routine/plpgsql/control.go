@@ -61,7 +61,8 @@ func (c *compiler) caseStatement() statement {
 		c.take()
 		s.branches = append(s.branches, branch{condition, c.statements()})
 	}
-	if s.mustMatch = !c.accept("else"); !s.mustMatch {
+	s.mustMatch = !c.accept("else")
+	if !s.mustMatch {
 		s.otherwise = c.statements()
 	}
 	c.expect("end")

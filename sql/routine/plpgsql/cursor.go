@@ -67,7 +67,8 @@ func (c *compiler) boundQuery(v *variable) *boundQuery {
 	for n := range parameters {
 		i, at := n, c.peek()
 		if at.isName() && c.peekAt(1).is(":=", "=>") {
-			if i = slices.IndexFunc(parameters, func(p *variable) bool { return p.name == at.Text }); i < 0 {
+			i = slices.IndexFunc(parameters, func(p *variable) bool { return p.name == at.Text })
+			if i < 0 {
 				c.failAt(at, pgerror.Syntax, "cursor \"%s\" has no argument named \"%s\"", v.name, at.Text)
 			}
 			c.next += 2
@@ -196,7 +197,8 @@ func (c *compiler) fetch() statement {
 	s := &fetch{location: c.at(first, strings.ToUpper(first.Text))}
 	s.request = parser.Fetch{Move: first.Text == "move", Count: 1}
 	several := c.direction(s)
-	if s.cursor = c.cursorVariable(); !s.request.Move {
+	s.cursor = c.cursorVariable()
+	if !s.request.Move {
 		c.expect("into")
 		s.into = c.targets()
 	}
@@ -228,7 +230,8 @@ func (c *compiler) direction(s *fetch) (several bool) {
 		if c.accept("forward", "backward") && t.is("backward") {
 			r.Direction = parser.FetchBackward
 		}
-		if several = !c.peek().is("from", "in"); c.accept("all") {
+		several = !c.peek().is("from", "in")
+		if c.accept("all") {
 			r.Count = math.MaxInt64
 		} else if several {
 			s.count = c.expressionUntil("from", "in")

@@ -95,7 +95,8 @@ func (c *compiler) variableDeclaration(name string) *variable {
 	}
 	v := c.newVariable(name, c.variableType(name, t))
 	at := c.peek()
-	if v.constant, v.notNull = constant, c.accept("not"); v.notNull {
+	v.constant, v.notNull = constant, c.accept("not")
+	if v.notNull {
 		c.expect("null")
 	}
 	if c.accept(":=", "=", "default") {
@@ -151,7 +152,8 @@ func (c *compiler) dataType() *types.T {
 			depth--
 		}
 	}
-	if s.end = c.next; s.begin == s.end {
+	s.end = c.next
+	if s.begin == s.end {
 		c.failNear(first, "missing data type declaration")
 	}
 	return c.namedType(first, c.textOf(s))

@@ -226,7 +226,8 @@ func (f *frame) evaluateText(e *expression) (text string, ok bool, err error) {
 
 func (f *frame) setFound(found bool) {
 	d := &f.slots[f.routine.found.slot].value
-	if d.I, d.Null = 0, false; found {
+	d.I, d.Null = 0, false
+	if found {
 		d.I = 1
 	}
 }
@@ -254,7 +255,7 @@ func (f *frame) storeFrom(v *variable, d *types.Datum, t *types.T) error {
 func (f *frame) convert(d types.Datum, from, to *types.T) (_ types.Datum, err error) {
 	if from.Family == types.TupleFamily && to.Family == types.TupleFamily {
 		switch {
-		case d.Null || to.OID == types.RecordOID && to.Fields == nil:
+		case d.Null || (to.OID == types.RecordOID && to.Fields == nil):
 		case typeOfRow(d, from).OID == to.OID && to.IsNamedRow():
 			d = types.TupleOf(to.Conform(d.Tuple()))
 		default:
@@ -268,7 +269,7 @@ func (f *frame) convert(d types.Datum, from, to *types.T) (_ types.Datum, err er
 		from = to.AsDomain(nil)
 	}
 	switch {
-	case from.DeclaredOID() != to.DeclaredOID() && (to.Domain != 0 || to.Elem != nil && to.Elem.HasDomain()):
+	case from.DeclaredOID() != to.DeclaredOID() && (to.Domain != 0 || (to.Elem != nil && to.Elem.HasDomain())):
 	case d.Null, from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod):
 		return d, nil
 	}

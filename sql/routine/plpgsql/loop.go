@@ -53,7 +53,7 @@ func (l *loop) iterate(f *frame) (more bool, next flow, err error) {
 		return false, proceed, err
 	}
 	f.at = &l.location
-	if next == returned || next != proceed && f.target != &l.construct {
+	if next == returned || (next != proceed && f.target != &l.construct) {
 		return false, next, nil
 	}
 	err = budget.Check(f.ctx)
@@ -178,7 +178,8 @@ func (s *integerLoop) run(f *frame) (next flow, err error) {
 		count = -count
 	}
 	found := count >= 0
-	if count /= step; s.reverse {
+	count /= step
+	if s.reverse {
 		step = -step
 	}
 	for more := found; more && count >= 0; count, i = count-1, i+step {

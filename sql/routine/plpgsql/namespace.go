@@ -78,7 +78,8 @@ func (f *frame) Lookup(names []string) (r bind.VariableReference, rest []string,
 	if v == nil {
 		return r, nil, false
 	}
-	if r.Slot = v.slot; len(rest) > 0 {
+	r.Slot = v.slot
+	if len(rest) > 0 {
 		r.Field, rest = rest[0], rest[1:]
 	}
 	return r, rest, true

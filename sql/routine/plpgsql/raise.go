@@ -79,7 +79,8 @@ type raiseOption struct {
 
 func (c *compiler) raise() statement {
 	s := &raise{location: c.at(c.take(), "RAISE"), severity: "ERROR"}
-	if s.again = c.accept(";"); s.again {
+	s.again = c.accept(";")
+	if s.again {
 		return s
 	}
 	if t := c.peek(); c.accept("exception", "warning", "notice", "info", "log", "debug") && !t.is("exception") {
@@ -172,10 +173,12 @@ func (s *raise) run(f *frame) (flow, error) {
 			return proceed, pgerror.Newf(pgerror.Syntax, "RAISE option already specified: %s", strings.ToUpper(o.name))
 		}
 		given[o.name] = true
-		if *errorField(e, o.name) = value; o.name != "errcode" {
+		*errorField(e, o.name) = value
+		if o.name != "errcode" {
 			continue
 		}
-		if condition = value; !isSQLState(value) {
+		condition = value
+		if !isSQLState(value) {
 			codes, err := conditionCodes(value)
 			if err != nil {
 				return proceed, err

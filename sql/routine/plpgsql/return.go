@@ -97,7 +97,8 @@ func (s *returnStatement) run(f *frame) (_ flow, err error) {
 		f.value, t = f.outputValue()
 	}
 	if !s.next {
-		if f.resultType = t; !f.value.Null && t.Family != types.TupleFamily && !f.routine.ReturnsSet &&
+		f.resultType = t
+		if !f.value.Null && t.Family != types.TupleFamily && !f.routine.ReturnsSet &&
 			f.wantedType().Family == types.TupleFamily {
 			return proceed, errNotComposite()
 		}
@@ -178,7 +179,8 @@ func (f *frame) finalResult() (types.Datum, error) {
 	case r.ReturnsSet || r.Kind == EventTrigger:
 		return types.DNull, nil
 	case r.Kind == Trigger:
-		if f.at = &functionExit; d.Null || !f.in.Trigger.ForEachRow || f.in.Trigger.When == "AFTER" {
+		f.at = &functionExit
+		if d.Null || !f.in.Trigger.ForEachRow || f.in.Trigger.When == "AFTER" {
 			return types.DNull, nil
 		}
 		return f.matchRow(d, t, f.in.Trigger.RowType,
@@ -247,7 +249,8 @@ func (s *returnQuery) run(f *frame) (flow, error) {
 	checked := false
 	result, err := statement.Execute(f.ctx, variables, 0, func(t *types.T, row []types.Datum) (err error) {
 		if !checked {
-			if checked, err = true, matchFields(t.Fields, fields, mismatch); err != nil {
+			checked, err = true, matchFields(t.Fields, fields, mismatch)
+			if err != nil {
 				return err
 			}
 		}

@@ -145,7 +145,7 @@ func (c *compiler) declareParameters() {
 			outputs = append(outputs, field)
 		}
 	}
-	if len(outputs) > 1 || len(outputs) == 1 && r.Kind == Procedure {
+	if len(outputs) > 1 || (len(outputs) == 1 && r.Kind == Procedure) {
 		r.outputRow = types.RecordOf(outputs)
 	}
 	if t := r.Return; r.Kind == Function && t.IsPseudo() && t.OID != types.VoidOID && !isRecordOrArray(t) {
@@ -159,7 +159,7 @@ func (c *compiler) declareParameters() {
 }
 
 func isRecordOrArray(t *types.T) bool {
-	return t.OID == types.RecordOID || t.Elem != nil && t.Elem.OID == types.RecordOID
+	return t.OID == types.RecordOID || (t.Elem != nil && t.Elem.OID == types.RecordOID)
 }
 
 func (c *compiler) declareSpecial() {
@@ -167,12 +167,14 @@ func (c *compiler) declareSpecial() {
 	var special []types.Field
 	switch r.Kind {
 	case Trigger:
-		if special = triggerVariables; len(r.Parameters) > 0 {
+		special = triggerVariables
+		if len(r.Parameters) > 0 {
 			c.fail(pgerror.New(pgerror.InvalidFunctionDefinition, "trigger functions cannot have declared arguments").
 				WithHint("The arguments of the trigger can be accessed through TG_NARGS and TG_ARGV instead."))
 		}
 	case EventTrigger:
-		if special = eventVariables; len(r.Parameters) > 0 {
+		special = eventVariables
+		if len(r.Parameters) > 0 {
 			c.fail(pgerror.New(pgerror.InvalidFunctionDefinition,
 				"event trigger functions cannot have declared arguments"))
 		}

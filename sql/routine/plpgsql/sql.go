@@ -110,7 +110,7 @@ func (c *compiler) sqlStatement() statement {
 	copied := first.Start
 	// The body of CREATE FUNCTION … BEGIN ATOMIC and the actions of CREATE RULE contain semicolons.
 	definesRoutine := first.is("create") && (c.peekAt(1).is("function", "procedure") ||
-		c.peekAt(1).is("or") && c.peekAt(3).is("function", "procedure"))
+		(c.peekAt(1).is("or") && c.peekAt(3).is("function", "procedure")))
 	for parentheses, blocks := 0, 0; parentheses > 0 || blocks > 0 || !c.peek().is(";"); {
 		previous := c.tokens[c.next-1]
 		if t, _ := c.peekTarget(); t != nil && c.routine.printStrictParams && !previous.is(".") {
@@ -123,7 +123,7 @@ func (c *compiler) sqlStatement() statement {
 			parentheses++
 		case t.is(")") && parentheses > 0:
 			parentheses--
-		case definesRoutine && parentheses == 0 && (t.is("begin") || t.is("case") && blocks > 0):
+		case definesRoutine && parentheses == 0 && (t.is("begin") || (t.is("case") && blocks > 0)):
 			blocks++
 		case t.is("end") && parentheses == 0 && blocks > 0:
 			blocks--
@@ -174,7 +174,8 @@ func (s *sqlStatement) run(f *frame) (flow, error) {
 			return nil
 		}
 		if !s.dynamic { // EXECUTE runs its statement to the end.
-			if limit, severity = 1, extraCheck(f.host, "too_many_rows"); s.strict || severity != "" {
+			limit, severity = 1, extraCheck(f.host, "too_many_rows")
+			if s.strict || severity != "" {
 				limit = 2
 			}
 		}
@@ -183,7 +184,8 @@ func (s *sqlStatement) run(f *frame) (flow, error) {
 	if err != nil {
 		return proceed, err
 	}
-	if f.rowCount = result.Count; !s.dynamic && !result.Utility {
+	f.rowCount = result.Count
+	if !s.dynamic && !result.Utility {
 		f.setFound(result.Count > 0)
 	}
 	switch {
@@ -212,10 +214,11 @@ func (s *sqlStatement) checkRowCount(f *frame, result Result, variables bind.Var
 	case result.Count == 0 && s.strict:
 		e, severity = pgerror.New(noDataFound, "query returned no rows"), "ERROR"
 	case result.Count > 1:
-		if s.strict || !s.dynamic && !result.Utility && result.Tag != "SELECT" {
+		if s.strict || (!s.dynamic && !result.Utility && result.Tag != "SELECT") {
 			severity = "ERROR"
 		}
-		if e = pgerror.New(tooManyRows, "query returned more than one row"); !s.dynamic {
+		e = pgerror.New(tooManyRows, "query returned more than one row")
+		if !s.dynamic {
 			e.Hint = "Make sure the query returns a single row, or use LIMIT 1."
 		}
 	}

@@ -26,7 +26,7 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 		name, depth = element, 1
 	}
 	parts, ok := splitQualified(name)
-	if !ok || len(parts) > 1 && (reg.OID == types.RegnamespaceOID || reg.OID == types.RegroleOID) {
+	if !ok || (len(parts) > 1 && (reg.OID == types.RegnamespaceOID || reg.OID == types.RegroleOID)) {
 		return 0, false, pgerror.New(pgerror.InvalidName, "invalid name syntax")
 	}
 	if len(parts) > 1 {
@@ -263,8 +263,8 @@ func (in *Inspector) visible(ctx context.Context, f classObject) (bool, error) {
 func (in *Inspector) ObjectVisible(
 	ctx context.Context, system string, object types.OID,
 ) (visible, exists bool, err error) {
-	if _, isType := types.ByOID(object); object.IsOfExtension() && (isType && system == "pg_type" ||
-		types.MemberByOID(object) != nil && (system == "pg_proc" || system == "pg_operator")) {
+	if _, isType := types.ByOID(object); object.IsOfExtension() && ((isType && system == "pg_type") ||
+		(types.MemberByOID(object) != nil && (system == "pg_proc" || system == "pg_operator"))) {
 		return catalog.IsMemberVisible(ctx, in.session.Catalog(), object), true, nil
 	}
 	switch system {
@@ -287,8 +287,8 @@ func (in *Inspector) ObjectVisible(
 	case "pg_proc", "pg_operator", "pg_collation", "pg_ts_config", "pg_ts_dict":
 		_, isFunction := types.FunctionByOID(object)
 		_, isOperator := types.OperatorByOID(object)
-		if isFunction && system == "pg_proc" || isOperator && system == "pg_operator" ||
-			system != "pg_proc" && system != "pg_operator" && object < types.OID(catalog.FirstUserID) {
+		if (isFunction && system == "pg_proc") || (isOperator && system == "pg_operator") ||
+			(system != "pg_proc" && system != "pg_operator" && object < types.OID(catalog.FirstUserID)) {
 			return true, true, nil
 		}
 		f, err := in.userDefinition(ctx, object)

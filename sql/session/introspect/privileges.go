@@ -216,7 +216,7 @@ func hasCheckedColumn(r catalog.Relation, check types.PrivilegeCheck) (bool, err
 	case r.Kind() == catalog.SequenceKind || catalog.IsSystemColumn(name):
 		return true, nil
 	case name == "":
-		return check.Column <= 0 || int(check.Column) <= len(columns) && !columns[check.Column-1].Dropped, nil
+		return check.Column <= 0 || (int(check.Column) <= len(columns) && !columns[check.Column-1].Dropped), nil
 	case slices.ContainsFunc(columns, func(c *catalog.Column) bool { return c.Name == name && !c.Dropped }):
 		return true, nil
 	}

@@ -40,7 +40,7 @@ func budgetRows(ctx context.Context, s feature.Session, emit feature.Emit) error
 	}
 	for _, u := range all {
 		role, b := s.Node().Catalog.Role(u.Role), u.Budget
-		if role == nil || !rights.Has(role.Name) && !rights.Has(catalog.ReadAllStats) {
+		if role == nil || (!rights.Has(role.Name) && !rights.Has(catalog.ReadAllStats)) {
 			continue
 		}
 		err := emit(types.String(role.Name), types.Int(int64(u.Node)), limit(b.ProcessorPercent),

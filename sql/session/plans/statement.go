@@ -72,7 +72,7 @@ func usageOf(x *querystats.Execution) usage {
 func (u *usage) add(o *usage) {
 	u.totals.add(o.totals)
 	u.Timing.add(o.Timing)
-	if u.First == 0 || o.First != 0 && o.First < u.First {
+	if u.First == 0 || (o.First != 0 && o.First < u.First) {
 		u.First = o.First
 	}
 	if o.Last >= u.Last {
@@ -121,7 +121,7 @@ func (s *statement) merge(list []*activity) (found []regression) {
 	for _, a := range list {
 		p := s.plan(a.key.plan)
 		before := s.predecessor(p)
-		if p.Since == 0 || before != nil && before.Last > p.Since {
+		if p.Since == 0 || (before != nil && before.Last > p.Since) {
 			p.Since, p.Recent = a.First, timing{}
 			p.Regressed = p.Regressed && before != nil && before.Last > a.First // A new takeover is reported again.
 		}

@@ -161,7 +161,7 @@ func (r *reader) emitPlans(ctx context.Context, list []entry, emit feature.Emit)
 		if e.Calls > 0 {
 			mean = types.Float(e.Time / float64(e.Calls))
 		}
-		pinned := pin != nil && (pin.PlanID == e.ID || pin.At == e.Pin && e.PinProblem == "")
+		pinned := pin != nil && (pin.PlanID == e.ID || (pin.At == e.Pin && e.PinProblem == ""))
 		err = emit(text(database.Name), text(r.roles[e.key.User]), types.Int(e.key.Query), text(d.Query),
 			types.Int(e.ID), text(d.Plan), text(d.Hints), timeOrNull(e.First), timeOrNull(e.Last), types.Int(e.Calls),
 			mean, types.Bool(e.Regressed), types.Bool(pinned), types.Int(e.Errors))
@@ -183,7 +183,7 @@ func (r *reader) periodRows(ctx context.Context, emit feature.Emit) error {
 func (r *reader) pinRows(ctx context.Context, emit feature.Emit) error {
 	for _, id := range slices.Sorted(maps.Keys(r.databases)) {
 		d := r.databases[id]
-		if len(d.Pins) == 0 || !r.rights.Owns(d) && !r.rights.Has(catalog.ReadAllStats) {
+		if len(d.Pins) == 0 || (!r.rights.Owns(d) && !r.rights.Has(catalog.ReadAllStats)) {
 			continue
 		}
 		indexes, err := indexNames(ctx, r.session, d)

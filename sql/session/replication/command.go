@@ -102,8 +102,11 @@ func splitNames(list string) (names []string, _ error) {
 		if rest := strings.TrimSpace(string(t)); !strings.HasPrefix(rest, `"`) {
 			name, rest, _ = strings.Cut(rest, ",")
 			name, t = types.TruncateName(strings.ToLower(strings.TrimSpace(name))), tokens(rest)
-		} else if name, _ = t.name(); !t.accept(",") && t.next() != "" {
-			name = ""
+		} else {
+			name, _ = t.name()
+			if !t.accept(",") && t.next() != "" {
+				name = ""
+			}
 		}
 		if name == "" {
 			return nil, pgerror.New(pgerror.InvalidName, "invalid publication_names syntax")
@@ -149,7 +152,8 @@ func (c *Command) parseCreate(t *tokens) (err error) {
 	if c.Slot, err = t.name(); err != nil {
 		return err
 	}
-	if c.Temporary = t.accept("TEMPORARY"); t.accept("PHYSICAL") {
+	c.Temporary = t.accept("TEMPORARY")
+	if t.accept("PHYSICAL") {
 		return ErrPhysical()
 	} else if !t.accept("LOGICAL") {
 		return errSyntax

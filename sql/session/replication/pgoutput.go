@@ -47,7 +47,8 @@ func newPgoutput(s *Stream) (plugin, error) {
 		case "two_phase":
 			err = refuseTwoPhase(o)
 		case "origin":
-			if s.onlyLocal = strings.EqualFold(o.Value, "none"); !s.onlyLocal && !strings.EqualFold(o.Value, "any") {
+			s.onlyLocal = strings.EqualFold(o.Value, "none")
+			if !s.onlyLocal && !strings.EqualFold(o.Value, "any") {
 				err = pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized origin value: %q", o.Value)
 			}
 		default:
@@ -114,7 +115,8 @@ func combine(t *catalog.Table, ways []way) (rowfeed.Selection, error) {
 	for _, w := range ways {
 		s.Truncates = s.Truncates || w.Truncate
 		for op, sends := range [3]bool{w.Insert, w.Update, w.Delete} {
-			if s.Reports[op] = s.Reports[op] || sends; sends && w.Level == top.Level {
+			s.Reports[op] = s.Reports[op] || sends
+			if sends && w.Level == top.Level {
 				filters[op] = append(filters[op], string(w.Filter))
 			}
 		}
@@ -196,7 +198,8 @@ func sendsOldRow(c *rowfeed.Change, kind byte, identity map[int]bool) bool {
 
 func (p *pgoutput) appendChange(b []byte, c *rowfeed.Change) (_ []byte, err error) {
 	t, kind, identity := c.Table, p.described[c.Table.As.ID], p.identities[c.Table.As.ID]
-	if b = bigEndian.AppendUint32(append(b, "IUD"[c.Op]), uint32(t.As.ID)); sendsOldRow(c, kind, identity) {
+	b = bigEndian.AppendUint32(append(b, "IUD"[c.Op]), uint32(t.As.ID))
+	if sendsOldRow(c, kind, identity) {
 		tag := byte('K')
 		if kind == catalog.IdentityFull {
 			tag = 'O'
@@ -213,7 +216,7 @@ func (p *pgoutput) appendChange(b []byte, c *rowfeed.Change) (_ []byte, err erro
 func (p *pgoutput) appendTuple(b []byte, t *rowfeed.Table, row []types.Datum, only map[int]bool) (_ []byte, err error) {
 	b = bigEndian.AppendUint16(b, uint16(len(t.Positions)))
 	for _, at := range t.Positions {
-		if row[at].Null || only != nil && !only[at] {
+		if row[at].Null || (only != nil && !only[at]) {
 			b = append(b, 'n')
 			continue
 		}

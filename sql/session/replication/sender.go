@@ -82,7 +82,10 @@ func (s *Stream) Send(
 	defer ticker.Stop()
 	for err := w.keepalive(ctx, false); ; {
 		claim.SetSender(new(w.status))
-		if err = cmp.Or(err, client.Flush()); errors.Is(err, io.EOF) {
+		if flushErr := client.Flush(); err == nil { // What precedes an error is sent too.
+			err = flushErr
+		}
+		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
 			return err
@@ -126,7 +129,8 @@ func (s *Stream) decodeInto(ctx context.Context, chunks chan<- chunk) (err error
 		b := append(bigEndian.AppendUint32(c.messages, uint32(header+len(m.Data))), 'w')
 		b = bigEndian.AppendUint64(bigEndian.AppendUint64(b, uint64(m.LSN)), uint64(m.LSN))
 		b = bigEndian.AppendUint64(b, uint64(Micros(s.source.DB.Clock().TimeOfDay())))
-		if c.messages, c.position = append(b, m.Data...), m.LSN; len(c.messages) < chunkBytes {
+		c.messages, c.position = append(b, m.Data...), m.LSN
+		if len(c.messages) < chunkBytes {
 			return nil
 		}
 		return pass()
@@ -213,7 +217,8 @@ func (w *sender) noteUpdate(ctx context.Context, update []byte) error {
 	s := &w.status
 	w.heardAt, s.ReplyTime = time.Now(), int64(bigEndian.Uint64(update[25:]))
 	for i, position := range []*uint64{&s.Written, &s.Flushed, &s.Replayed} {
-		if *position, s.Lags[i] = bigEndian.Uint64(update[1+8*i:]), 0; *position != 0 {
+		*position, s.Lags[i] = bigEndian.Uint64(update[1+8*i:]), 0
+		if *position != 0 {
 			s.Lags[i] = w.clock().Sub(LSN(*position).Timestamp().Time()).Microseconds()
 		}
 	}

@@ -101,13 +101,22 @@ func withSlot(
 ) (err error) {
 	state := feature.StateOf[sessionState](s)
 	if claim := state.temporary[name]; claim != nil {
-		return cmp.Or(context.Cause(claim.Lost), fn(claim), claim.Save(ctx))
+		if err := context.Cause(claim.Lost); err != nil {
+			return err
+		}
+		useErr := fn(claim)
+		saveErr := claim.Save(ctx) // What the client has confirmed is saved even after a failure.
+		return cmp.Or(useErr, saveErr)
 	}
 	claim, err := SlotsOf(s.Node()).Claim(ctx, name, d.ID, s.ProcessID())
 	if err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, claim.Release()) }()
+	defer func() {
+		if releaseErr := claim.Release(); err == nil {
+			err = releaseErr
+		}
+	}()
 	return fn(claim)
 }
 

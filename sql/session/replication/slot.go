@@ -99,7 +99,8 @@ func (s Slots) decode(value []byte) (*Slot, error) {
 	if err := json.Unmarshal(value, slot); err != nil || slot.ClaimedUntil > s.now() {
 		return slot, err
 	}
-	if slot.PID, slot.Sender = 0, nil; slot.Temporary {
+	slot.PID, slot.Sender = 0, nil
+	if slot.Temporary {
 		return nil, nil
 	}
 	return slot, nil

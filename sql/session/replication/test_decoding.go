@@ -63,7 +63,8 @@ func (p *testDecoding) appendBegin(b []byte, t *transaction) []byte {
 }
 
 func (p *testDecoding) appendCommit(b []byte, t *transaction) []byte {
-	if b = p.appendXID(append(b, "COMMIT"...), t); p.timestamps {
+	b = p.appendXID(append(b, "COMMIT"...), t)
+	if p.timestamps {
 		b = append(types.AppendText(append(b, " (at "...), p.Types, types.TimestampTZ, types.Int(Micros(t.at))), ')')
 	}
 	return b

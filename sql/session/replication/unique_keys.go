@@ -106,7 +106,8 @@ func (u *uniqueKeys) noteTaken(c *rowfeed.Change) {
 		if u.taken == nil {
 			u.taken = map[uint64]int{}
 		}
-		if u.overflowed = u.overflowed || len(u.taken) >= maxTaken; !u.overflowed {
+		u.overflowed = u.overflowed || len(u.taken) >= maxTaken
+		if !u.overflowed {
 			u.taken[to]++
 		}
 	})
@@ -116,7 +117,7 @@ func (u *uniqueKeys) noteTaken(c *rowfeed.Change) {
 func (u *uniqueKeys) blocksOthers(c *rowfeed.Change) (blocks bool) {
 	if c.Op == rowfeed.Update && u.anyTaken() {
 		u.eachMove(c, func(from, to uint64) {
-			blocks = blocks || u.overflowed || u.taken[from] > 1 || u.taken[from] == 1 && from != to
+			blocks = blocks || u.overflowed || u.taken[from] > 1 || (u.taken[from] == 1 && from != to)
 		})
 	}
 	return blocks

@@ -1,7 +1,6 @@
 package replication
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -24,9 +23,11 @@ func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 			database = types.String(d.Head().Name)
 		}
 		confirmed := slot.Confirmed.Timestamp().Time()
-		err = cmp.Or(err, emit(types.String(slot.Name), types.String(slot.Plugin), database, types.Bool(slot.PID != 0),
-			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), s.Node().ShowTime(confirmed),
-			systemtable.Lag(now.Sub(confirmed)), s.Node().ShowTime(slot.Expires())))
+		if err == nil {
+			err = emit(types.String(slot.Name), types.String(slot.Plugin), database, types.Bool(slot.PID != 0),
+				systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), s.Node().ShowTime(confirmed),
+				systemtable.Lag(now.Sub(confirmed)), s.Node().ShowTime(slot.Expires()))
+		}
 	}
 	return err
 }

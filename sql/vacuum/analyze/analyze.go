@@ -115,7 +115,8 @@ func (a *analysis) decodeRowsOf(ctx context.Context, t *catalog.Table, options s
 	}
 	wanted := make([]catalog.ColumnID, len(columns))
 	for i, c := range columns {
-		if wanted[i] = catalog.ColumnID(c.ID); t.ID != a.request.Table.ID {
+		wanted[i] = catalog.ColumnID(c.ID)
+		if t.ID != a.request.Table.ID {
 			wanted[i] = t.ColumnLike(a.request.Table, wanted[i])
 		}
 	}
@@ -228,7 +229,8 @@ func (a *analysis) options() statistics.Options {
 		}
 		target := a.request.Target
 		if c.StatisticsTarget != nil {
-			if target = int(*c.StatisticsTarget); target == 0 {
+			target = int(*c.StatisticsTarget)
+			if target == 0 {
 				continue
 			}
 		}
@@ -249,7 +251,7 @@ func (a *analysis) options() statistics.Options {
 		var prefix []uint32
 		for i, k := range ix.Columns {
 			// A complete unique key needs no statistics, because it has as many distinct values as there are rows.
-			if !isAnalyzed(&o, uint32(k.Column)) || ix.Unique && i == len(ix.Columns)-1 {
+			if !isAnalyzed(&o, uint32(k.Column)) || (ix.Unique && i == len(ix.Columns)-1) {
 				break
 			}
 			prefix = append(prefix, uint32(k.Column))

@@ -309,7 +309,8 @@ func (a Archive) Verify(ctx context.Context, l Listing, passphrase string, progr
 		if err == nil {
 			err = a.verifySegments(ctx, e.Segments)
 		}
-		if l[i].Problem = err; err != nil && !isProblem(err) {
+		l[i].Problem = err
+		if err != nil && !isProblem(err) {
 			return err
 		}
 	}

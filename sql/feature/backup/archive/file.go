@@ -138,7 +138,8 @@ func (r *Reader) Next(ctx context.Context) (err error) {
 	var numbers [5]uint64
 	for i := range numbers {
 		var n int
-		if numbers[i], n = binary.Uvarint(r.rest); n <= 0 {
+		numbers[i], n = binary.Uvarint(r.rest)
+		if n <= 0 {
 			return r.archive.damaged(r.name, "is malformed")
 		}
 		r.rest = r.rest[n:]
@@ -148,7 +149,8 @@ func (r *Reader) Next(ctx context.Context) (err error) {
 	if shared > uint64(len(v.Key)) || own > left || size > left-own || shared+own == 0 {
 		return r.archive.damaged(r.name, "is malformed")
 	}
-	if v.Key, v.Value = append(v.Key[:shared], r.rest[:own]...), nil; numbers[2] != 0 {
+	v.Key, v.Value = append(v.Key[:shared], r.rest[:own]...), nil
+	if numbers[2] != 0 {
 		v.Value = r.rest[own : own+size]
 	}
 	v.Timestamp, r.rest = hlc.Timestamp{WallTime: int64(numbers[3]), Logical: int32(numbers[4])}, r.rest[own+size:]

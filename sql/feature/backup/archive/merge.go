@@ -46,7 +46,8 @@ func (a Archive) Merge(
 			break
 		}
 		if v.Timestamp.LessEq(at) && !bytes.Equal(v.Key, decided) {
-			if decided = append(decided[:0], v.Key...); v.Value != nil {
+			decided = append(decided[:0], v.Key...)
+			if v.Value != nil {
 				if err := visit(v.Key, v.Value, r.position); err != nil {
 					return err
 				}
