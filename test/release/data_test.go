@@ -8,6 +8,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -66,6 +68,7 @@ func recordData(t *testing.T) {
 //
 // It uses real time to notice a machine whose clock is behind the data.
 func TestReleasedData(t *testing.T) {
+	tier.Extension(t, "postgis")
 	if *record {
 		recordFormats(t)
 		recordData(t)
@@ -103,7 +106,10 @@ func TestReleasedData(t *testing.T) {
 // verify repeats the release's queries. `cairn check` then encodes every index entry anew and compares it with the
 // stored one, which reveals a change of a key's encoding, a collation, a hash function or a stemmer.
 func verify(t *testing.T, n *cluster.Node, dir string) {
-	compare(t, psql(t, n, "--file="+dir+"/queries.sql"), read(t, dir+"/results.txt"))
+	// The rebuilds may already have begun. As in PostgreSQL, the catalogs then show the unfinished copy of an index.
+	unfinished := regexp.MustCompile(`(?m)^.*_cc(new|old)\b.*\n`)
+	results := psql(t, n, "--file="+dir+"/queries.sql")
+	compare(t, unfinished.ReplaceAllString(results, ""), read(t, dir+"/results.txt"))
 	const rebuilt, computed = "rebuilt an index of an earlier release", 6
 	wait.Until(t, "the indexes with expressions, trigrams or ltree to be rebuilt", func() bool {
 		return strings.Count(n.Log(), rebuilt) >= computed

@@ -10,11 +10,13 @@ import (
 
 	"github.com/cairndb/cairn/docs/examples"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestQueries runs the queries that cairn demo suggests, and checks the results and plans that they promise.
 func TestQueries(tt *testing.T) {
+	tier.Extension(tt, "postgis")
 	t := newTrial(tt)
 	promised := map[string][]string{
 		"cache":     {"user user7", "cache.strings"},

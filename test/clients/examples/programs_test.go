@@ -21,6 +21,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -341,6 +342,7 @@ func TestWordCount(tt *testing.T) {
 }
 
 func TestPlaces(tt *testing.T) {
+	tier.Extension(tt, "postgis")
 	t := newTrial(tt)
 	t.load("places")
 	out := t.run("places", after(30, "moved"))

@@ -66,6 +66,7 @@ const (
 // TestMemorySoak attacks a node that must find its limit in its control group. "make drill NAME=memory" runs it for
 // longer. It uses real time for its length.
 func TestMemorySoak(t *testing.T) {
+	tier.Extension(t, "postgis")
 	store := filepath.Join(t.TempDir(), "store")
 	node := cluster.StartConfined(t, store, soakBytes)
 	if node == nil {

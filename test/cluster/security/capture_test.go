@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -23,6 +24,7 @@ const captured = "CAPTD"
 // TestCapture lets the owner of a database plant an object for each name in the built-in scripts. A superuser then
 // installs and uses all extensions with those objects at the front of the search path.
 func TestCapture(t *testing.T) {
+	tier.Extension(t, "postgis")
 	t.Parallel()
 	n := cluster.StartSingle(t, t.TempDir())
 	c, victim := n.Connect(t), n.Connect(t)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // hiddenValues has a type and two of its values in each line.
@@ -47,6 +48,7 @@ const hidingSchema = `CREATE TABLE secured AS TABLE plain; CREATE INDEX ON secur
 // TestEstimatesIgnoreHiddenValues applies each operator to two tables that differ only in which of two values is the
 // common one. The estimates may differ only if the role can read the rows, or if the operator is leakproof.
 func TestEstimatesIgnoreHiddenValues(t *testing.T) {
+	tier.Extension(t, "postgis")
 	t.Parallel()
 	r := &rightsRun{node: cluster.StartCluster(t, 1).Nodes[0]}
 	root := r.node.Connect(t)

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"strconv"
 	"testing"
 )
@@ -46,6 +47,30 @@ func Long(t testing.TB) {
 	if !IsLong() {
 		t.Skip("make long-test")
 	}
+}
+
+// Extension skips a test if the folder of a built-in extension has been deleted from the source tree. Tests outside
+// that folder must call it if they depend on the extension.
+func Extension(t testing.TB, folder string) {
+	t.Helper()
+	root, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for !exists(filepath.Join(root, "sql", "extension")) {
+		if root == filepath.Dir(root) {
+			t.Fatal("the working directory is not in the source tree")
+		}
+		root = filepath.Dir(root)
+	}
+	if !exists(filepath.Join(root, "sql", "extension", folder)) {
+		t.Skipf("this build lacks the extension %s", folder)
+	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // newSeed is drawn once, so that one value of CAIRN_SEED repeats a test that calls Seed several times.

@@ -55,6 +55,7 @@ var vectorValues = map[string][]string{
 
 // TestExtensions compares the functions, operators and casts of the extensions that are not part of PostgreSQL.
 func TestExtensions(t *testing.T) {
+	tier.Extension(t, "postgis")
 	tier.Long(t)
 	inLocales(t, locales[:1], func(c *comparison, _ bool) {
 		for _, e := range []struct {

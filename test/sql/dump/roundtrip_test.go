@@ -78,6 +78,7 @@ func TestColocatedTables(t *testing.T) {
 }
 
 func TestMapsAndVectors(t *testing.T) {
+	tier.Extension(t, "postgis")
 	copyInEachWay(t, "maps_and_vectors.sql", "BOX(0.6 8.6,20.4 9.4)", `TABLE whole; SELECT id FROM pieces;
 		SELECT count(*) FROM gis.spatial_ref_sys; TABLE embeddings ORDER BY id; SELECT * FROM cairn.check()`)
 }

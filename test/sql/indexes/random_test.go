@@ -358,9 +358,7 @@ func (x *comparison) compareQuery(template, query string) {
 // TestRepeatedSpatialSearches compares joins, whose searches learn which sizes of shapes the index has. The first ones
 // see none of the small shapes, so that they learn something wrong.
 func TestRepeatedSpatialSearches(t *testing.T) {
-	if !hasPostGIS() {
-		t.Skip("this build lacks postgis")
-	}
+	tier.Extension(t, "postgis")
 	seed := tier.Seed(t)
 	c := connect(t, start(t))
 	run(t, c, `%s SELECT setseed(%f); SET enable_seqscan = off;
