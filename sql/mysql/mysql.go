@@ -20,9 +20,11 @@ import (
 	"github.com/cairndb/cairn/sql/mysql/mysqlsession"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/settings"
 )
 
 func init() {
+	settings.RegisterDialect("mysql")
 	bind.RegisterDialect(mysqlbind.Dialect{})
 	schemachange.RegisterDialect(ddl{})
 	host.RegisterDialect(mysqlsession.Open)

@@ -32,3 +32,9 @@ func Register(c OfExtension) {
 	})
 	sorted, byName[name] = slices.Insert(sorted, at, p), p
 }
+
+// RegisterDialect lets the parameter "dialect" have another value. It must only be called from init functions.
+func RegisterDialect(name string) {
+	p := byName["dialect"]
+	p.choices = append(p.choices, name)
+}

@@ -135,7 +135,7 @@ func init() {
 		Name: "dialect", Default: "postgres",
 		Category:    "Client Connection Defaults / Statement Behavior",
 		Description: "Sets the SQL dialect in which statements are parsed.", Context: "user", Kind: "enum",
-		choices: []string{"postgres", "mysql"}, Hidden: true,
+		choices: []string{"postgres"}, Hidden: true,
 	})
 	sorted = append(sorted, &Parameter{
 		Name: "admission_control", Default: "on", Category: "Client Connection Defaults / Statement Behavior",

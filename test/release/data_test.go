@@ -107,7 +107,7 @@ func TestReleasedData(t *testing.T) {
 // stored one, which reveals a change of a key's encoding, a collation, a hash function or a stemmer.
 func verify(t *testing.T, n *cluster.Node, dir string) {
 	// The rebuilds may already have begun. As in PostgreSQL, the catalogs then show the unfinished copy of an index.
-	unfinished := regexp.MustCompile(`(?m)^.*_cc(new|old)\b.*\n`)
+	unfinished := regexp.MustCompile(`(?m)^.*_ccnew\b.*\n`)
 	results := psql(t, n, "--file="+dir+"/queries.sql")
 	compare(t, unfinished.ReplaceAllString(results, ""), read(t, dir+"/results.txt"))
 	const rebuilt, computed = "rebuilt an index of an earlier release", 6
