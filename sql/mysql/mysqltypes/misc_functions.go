@@ -10,10 +10,10 @@ import (
 	"hash"
 	"net/netip"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -168,12 +168,8 @@ func sleep(c *call) types.Datum {
 	if c.ctx.Ctx == nil || c.double(0) < 0 {
 		return c.fail(Error(1210, pgerror.InvalidParameterValue, "Incorrect arguments to sleep"))
 	}
-	timer := time.NewTimer(c.seconds(0, 1e9))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return types.Int(0)
-	case <-c.ctx.Ctx.Done():
-		return c.fail(c.ctx.Ctx.Err())
+	if err := hlc.Sleep(c.ctx.Ctx, c.seconds(0, 1e9)); err != nil {
+		return c.fail(err)
 	}
+	return types.Int(0)
 }

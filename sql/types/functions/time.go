@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/datetime"
@@ -643,14 +644,10 @@ func sleep(ctx *types.Context, duration time.Duration) error {
 	if duration <= 0 {
 		return nil
 	}
-	timer := time.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-statement.Done():
+	if hlc.Sleep(statement, duration) != nil {
 		return context.Cause(statement)
 	}
+	return nil
 }
 
 func defineSleep(d Definitions) {
