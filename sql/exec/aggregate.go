@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -263,8 +264,13 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			allFit = allFit && fits
 		}
-		if g := a.sets[0]; a.ordered &&
-			(g.store.length > min(a.demand.rows(), vector.Size) || (!allFit && g.store.length > 1)) {
+		if !a.ordered {
+			continue
+		}
+		g := a.sets[0]
+		hasEnough := g.store.length > min(a.demand.rows(), vector.Size)
+		needsRoom := !allFit && g.store.length > 1
+		if hasEnough || needsRoom {
 			// All groups but the last are complete.
 			a.complete = g.store.length - 1
 			return a.emitComplete(g)
@@ -322,6 +328,9 @@ func (a *aggregate) addPartition(ctx context.Context, g *grouping) (bool, error)
 
 // emitComplete returns the next batch of finished groups of ordered input.
 func (a *aggregate) emitComplete(g *grouping) (*vector.Batch, error) {
+	if invariants.Enabled && a.complete > g.store.length {
+		invariants.Violated("%d of %d groups are complete", a.complete, g.store.length)
+	}
 	n := min(a.complete-a.emitted, vector.Size)
 	out, err := a.emit(g, a.emitted, n)
 	a.emitted += n

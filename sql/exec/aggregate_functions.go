@@ -256,7 +256,8 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		g := int(groups[n])
 		if e.has[g] {
 			order := compareStored(e.store.account.rt, v, i, &e.best, g)
-			if (order != 0 && (order < 0) != e.least) || (order == 0 && e.keepsEqual(g, v, i)) {
+			isWorse := order != 0 && (order < 0) != e.least
+			if isWorse || (order == 0 && e.keepsEqual(g, v, i)) {
 				continue
 			}
 		}
@@ -270,7 +271,10 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 // of values such as 1.0 and 1.00 is the result, except for the type character.
 func (e *extreme) keepsEqual(g int, v *vector.Vector, i int) bool {
 	c := &e.best
-	return c.kind == intKind || (c.kind == stringKind && (c.t.OID == oidBPChar || c.strings[g] == v.Strings[i]))
+	if c.kind == stringKind {
+		return c.t.OID == oidBPChar || c.strings[g] == v.Strings[i]
+	}
+	return c.kind == intKind
 }
 
 // set makes the non-NULL value i of v the result of group g. It copies a string, so as not to keep the batch's buffer

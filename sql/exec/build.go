@@ -261,12 +261,15 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if err == nil {
 		err = m.chargeBatch(b)
 	}
+	if err != nil || b == nil {
+		return b, err
+	}
 	most := cmp.Or(m.rt.env.BatchRows, vector.Size)
-	if err == nil && b != nil && ((m.repeats && isOversized(b)) || b.Length > most) {
+	if (m.repeats && isOversized(b)) || b.Length > most {
 		m.split = &splitter{whole: b, most: most}
 		return m.nextPart(ctx)
 	}
-	return b, err
+	return b, nil
 }
 
 func (m *measured) nextPart(ctx context.Context) (*vector.Batch, error) {

@@ -18,6 +18,9 @@
 // inner plans in this way, with the outer row's values in runtime.outer. A batch belongs to the operator that returned
 // it, and is valid until the next call of that operator's Next.
 //
+// An exported function names the errors that it raises itself. Any that evaluates expressions or reads or writes rows
+// also passes on the errors of functions, constraints, the memory budget and the transaction.
+//
 // # Files
 //
 //	query.go, build.go, env.go   the public interface, and compilation of a plan into operators

@@ -236,15 +236,16 @@ type runtime struct {
 	largeValues *largeValues
 	footprint   footprint
 
-	writes    bool      // the plan modifies rows
-	calls     uint64    // number of times that endCall has run, normally once per Query.Next
-	reading   []pauser  // operators that may have started background reads in this call
-	memory    account   // memory that belongs to no particular operator
-	temporary *tempFile // nil until the execution spills
-	atEnd     []func()  // run by Query.Close, for state that outlives an operator's Close
-	affected  int64
-	keyChecks keyChecks
-	after     afterQueue
+	writes     bool      // the plan modifies rows
+	calls      uint64    // number of times that endCall has run, normally once per Query.Next
+	reading    []pauser  // operators that may have started background reads in this call
+	memory     account   // memory that belongs to no particular operator
+	temporary  *tempFile // nil until the execution spills
+	atEnd      []func()  // run by Query.Close, for state that outlives an operator's Close
+	affected   int64
+	keyChecks  keyChecks
+	unresolved unresolvedColumns
+	after      afterQueue
 
 	viewChanges viewChanges
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec/scancache"
@@ -187,6 +188,9 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		f.users--
+		if invariants.Enabled && f.users < 0 {
+			invariants.Violated("flow %v is released more often than it was used", id)
+		}
 		if f.users == 0 && len(f.inboxes) == 0 && x.flows[id] == f {
 			delete(x.flows, id)
 			f.end()

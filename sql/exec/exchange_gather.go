@@ -112,8 +112,10 @@ func (g *gather) next(ctx context.Context, local Operator) (*vector.Batch, error
 
 // decide sets g.result unless the gateway must do the work alone.
 func (g *gather) decide(ctx context.Context, local Operator) error {
-	if !g.hasPeers() || g.rt.distributionFailed || g.demand.rows() != allRows ||
-		(!g.rt.env.ForceParallel && !mayReadRemotely(g.owner)) {
+	if !g.hasPeers() || g.rt.distributionFailed || g.demand.rows() != allRows {
+		return nil
+	}
+	if !g.rt.env.ForceParallel && !mayReadRemotely(g.owner) {
 		return nil
 	}
 	root, b := g.steps(ctx)

@@ -225,7 +225,8 @@ func (o *outbox) add(ctx context.Context, b *vector.Batch) error {
 func (o *outbox) addTo(ctx context.Context, c *channel, r rows) error {
 	c.rows.appendVectors(o.picked, r)
 	fits, err := c.rows.fits()
-	if err != nil || (fits && c.rows.length < vector.Size/2 && c.rows.account.used < blockBytes) {
+	hasFewRows := c.rows.length < vector.Size/2 && c.rows.account.used < blockBytes
+	if err != nil || (fits && hasFewRows) {
 		return err
 	}
 	if blockFits, err := c.encode(); err != nil || (fits && blockFits && len(c.block) < blockBytes) {

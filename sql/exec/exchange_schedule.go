@@ -186,7 +186,8 @@ func (s *scheduler) join(ctx context.Context, st *step) (*pipeline, error) {
 		}
 		size, known = right.stored()
 	}
-	if known && size.Rows == 0 && (o.Join == plan.Inner || o.Join == plan.Semi || o.Join == plan.Right) {
+	needsRightRows := o.Join == plan.Inner || o.Join == plan.Semi || o.Join == plan.Right
+	if known && size.Rows == 0 && needsRightRows {
 		return s.reading(s.newRouting(st.out, routing{}), st.out, nil), nil
 	}
 	left, err := s.pipeline(ctx, leftStep)
@@ -197,7 +198,8 @@ func (s *scheduler) join(ctx context.Context, st *step) (*pipeline, error) {
 	if exact, known := left.stored(); known {
 		leftRows = float64(exact.Rows)
 	}
-	if canBroadcast(&o) && (!canPartition(&o) || (copies <= leftRows && size.Bytes <= maxBroadcastBytes)) {
+	broadcastIsCheaper := copies <= leftRows && size.Bytes <= maxBroadcastBytes
+	if canBroadcast(&o) && (!canPartition(&o) || broadcastIsCheaper) {
 		right, err = s.run(ctx, right, rightStep.out, routing{Nodes: left.nodes})
 	} else if left, err = s.partition(ctx, left, leftStep.out, o.EqualLeft); err == nil {
 		right, err = s.run(ctx, right, rightStep.out, routing{Nodes: s.nodes, Hash: o.EqualRight})

@@ -285,13 +285,19 @@ func compareDates(equal, swap, negate, dateFirst bool) binaryKernel {
 	}
 }
 
+// sumWrapped reports whether sum, which is x + y, has overflowed 64 bits.
+func sumWrapped(x, y, sum int64) bool { return (sum > x) != (y > 0) && y != 0 }
+
+// differenceWrapped reports whether difference, which is x - y, has overflowed 64 bits.
+func differenceWrapped(x, y, difference int64) bool { return (difference < x) != (y > 0) && y != 0 }
+
 func addInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 	return func(out, a, b *vector.Vector, r rows) error {
 		for n := range r.n {
 			i := r.at(n)
 			x, y := a.Ints[i], b.Ints[i]
 			sum := x + y
-			if (sum < low || sum > top || ((sum > x) != (y > 0) && y != 0)) && !out.Null(i) {
+			if (sum < low || sum > top || sumWrapped(x, y, sum)) && !out.Null(i) {
 				return copyOf(outOfRange)
 			}
 			out.Ints[i] = sum
@@ -306,7 +312,7 @@ func subtractInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 			i := r.at(n)
 			x, y := a.Ints[i], b.Ints[i]
 			difference := x - y
-			if (difference < low || difference > top || ((difference < x) != (y > 0) && y != 0)) && !out.Null(i) {
+			if (difference < low || difference > top || differenceWrapped(x, y, difference)) && !out.Null(i) {
 				return copyOf(outOfRange)
 			}
 			out.Ints[i] = difference

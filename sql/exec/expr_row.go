@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -41,6 +42,9 @@ func (e *RowEnv) Push(n int) []types.Datum {
 
 // Pop releases the space that the last Push returned.
 func (e *RowEnv) Pop(values []types.Datum) {
+	if invariants.Enabled && len(values) > e.top {
+		invariants.Violated("%d values are popped from a stack of %d", len(values), e.top)
+	}
 	for i := range values {
 		values[i].S, values[i].Ref = "", nil
 	}
@@ -61,6 +65,9 @@ func (e *RowEnv) BytesAbove(height int) (bytes int64) {
 // Eval computes the expression into result. locals must have the length Locals, and begin with the values of the
 // parameters.
 func (x *RowExpression) Eval(env *RowEnv, locals []types.Datum, result *types.Datum) error {
+	if invariants.Enabled && len(locals) != x.Locals {
+		invariants.Violated("an expression with %d local values is given %d", x.Locals, len(locals))
+	}
 	return x.eval(env, locals, result)
 }
 

@@ -85,8 +85,8 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	defer func() { b.inlined = inlined }()
 	uses, err := b.inner(func() error {
 		var d demand
-		if e.Kind == plan.Exists || e.Kind == plan.All ||
-			(e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison))) {
+		stopsAtMatch := e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison))
+		if e.Kind == plan.Exists || e.Kind == plan.All || stopsAtMatch {
 			d = nextRowOnly
 		} else if e.Kind == plan.One {
 			d = func() int { return 2 } // A second row is an error.
@@ -221,7 +221,8 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 // forRow returns the subquery's value for a row, from the cache if it is there.
 func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
-	plain := len(q.left) == 0 && (len(q.outer) == 0 || (q.volatile && !q.correlated))
+	runsOnce := len(q.outer) == 0 || (q.volatile && !q.correlated)
+	plain := len(q.left) == 0 && runsOnce
 	if plain && q.ready {
 		return q.result, nil
 	}

@@ -46,8 +46,8 @@ func (k *keyChecks) runActions(ctx context.Context, l *keyList) (*keyList, error
 		} else {
 			err = k.propagateAll(ctx, part.list, m, part.action)
 		}
-		if part.action == catalog.SetDefault ||
-			(part.action == catalog.Cascade && part.list == &changed && !sameTypes(m)) {
+		mayRound := part.action == catalog.Cascade && part.list == &changed && !sameTypes(m)
+		if part.action == catalog.SetDefault || mayRound {
 			// Check these keys again at the end of the statement, because rows may still reference them after the
 			// action: the column's default may equal the removed key, and so may a cascaded key after it has been
 			// rounded to the referencing column's type.

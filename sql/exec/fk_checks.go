@@ -64,8 +64,9 @@ func (k *keyChecks) enforced(fk *catalog.ForeignKey, update bool) bool {
 	if update {
 		firing = fk.Firing.Updates
 	}
-	return firing.Fires(k.rt.env.Replica) && (fk.State == catalog.Public || fk.State == catalog.WriteOnly) &&
-		!(fk.ChecksOptional && k.rt.env.SkipForeignKeyChecks)
+	isWritten := fk.State == catalog.Public || fk.State == catalog.WriteOnly
+	isSkipped := fk.ChecksOptional && k.rt.env.SkipForeignKeyChecks
+	return firing.Fires(k.rt.env.Replica) && isWritten && !isSkipped
 }
 
 func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, removed bool) *keyList {
@@ -208,9 +209,13 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 
 // removedKey is removed for one foreign key.
 func (k *keyChecks) removedKey(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
-	if !fk.HasActions() || !k.enforced(fk, row != nil) ||
-		(row != nil && identicalIn(t, old, row, fk.ReferencedColumns)) ||
-		slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
+	isUpdate := row != nil
+	if !fk.HasActions() || !k.enforced(fk, isUpdate) {
+		return nil
+	}
+	keepsKey := isUpdate && identicalIn(t, old, row, fk.ReferencedColumns)
+	wasNull := func(c catalog.ColumnID) bool { return old[c-1].Null }
+	if keepsKey || slices.ContainsFunc(fk.ReferencedColumns, wasNull) {
 		return nil
 	}
 	return k.addRemoved(t, fk, old, row)

@@ -178,7 +178,8 @@ func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 
 func (p pendingCheck) run(ctx context.Context, k *keyChecks, calls *deferredCalls) error {
 	// Of the checks of keys, only that of an exclusion constraint evaluates expressions.
-	if p.role != "" && (p.keys == nil || (p.keys.unique != nil && p.keys.unique.Exclusion != nil)) {
+	evaluates := p.keys == nil || (p.keys.unique != nil && p.keys.unique.Exclusion != nil)
+	if p.role != "" && evaluates {
 		defer k.rt.env.Roles.RestrictTo(p.role)()
 	}
 	if p.keys == nil {

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -112,6 +113,9 @@ func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 // pushDownBloomFilters builds the Bloom filters and passes them to their scans. The join must have its whole right side
 // in memory, and must not have read from its left side yet.
 func (j *hashJoin) pushDownBloomFilters() {
+	if invariants.Enabled && j.spilled {
+		invariants.Violated("a hash join builds Bloom filters from a part of its right side")
+	}
 	for _, c := range j.bloomColumns {
 		if keys := j.store.columns[c.right].ints; len(keys) <= maxBloomFilterKeys &&
 			j.store.account.tryGrow(2*int64(len(keys))) {

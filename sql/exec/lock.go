@@ -152,8 +152,12 @@ func (b *builder) targetLocks(
 
 // take locks the rows of a batch. Unless they were rechecked, it fails if one has changed since the snapshot.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
-	if l.held || (l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak())) ||
-		(l.strength <= l.granted && len(l.keyColumns) == 0) {
+	if l.held {
+		return nil
+	}
+	lockedByScan := l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak())
+	needsNoStronger := l.strength <= l.granted && len(l.keyColumns) == 0
+	if lockedByScan || needsNoStronger {
 		return nil
 	}
 	l.keys = l.keys[:0]

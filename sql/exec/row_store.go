@@ -2,9 +2,11 @@ package exec
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cockroachdb/apd/v3"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -377,6 +379,9 @@ func (s *rowStore) fits() (bool, error) {
 
 // emit fills a batch with the rows starting at first, and returns their number.
 func (s *rowStore) emit(b *vector.Batch, first int) int {
+	if invariants.Enabled && first > s.length {
+		invariants.Violated("row %d is read from a store of %d rows", first, s.length)
+	}
 	n := min(s.length-first, vector.Size)
 	b.Reset()
 	for c := range s.columns {
@@ -425,6 +430,9 @@ func (s *rowStore) emitOrdered(b *vector.Batch, order []int32, first int) int {
 
 // keep compacts the store to the given rows, which must be in ascending order.
 func (s *rowStore) keep(rows []int32) error {
+	if invariants.Enabled && !slices.IsSorted(rows) {
+		invariants.Violated("the rows that a store keeps are not in ascending order")
+	}
 	bytes := s.slot * int64(len(rows))
 	for c := range s.columns {
 		bytes += s.columns[c].keep(rows, &s.texts)

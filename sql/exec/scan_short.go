@@ -48,7 +48,9 @@ func soleScan(p *plan.Plan) *plan.Scan {
 func (s *scan) openSole(ctx context.Context, first int64) error {
 	env := s.rt.env
 	t, ok := env.Txn.(*txn.Txn)
-	if !ok || !env.OfClient || (!env.OwesBarrier && !s.pushDown) || s.short.execution == s.rt.execution {
+	mayGain := env.OwesBarrier || s.pushDown
+	isReopened := s.short.execution == s.rt.execution
+	if !ok || !env.OfClient || !mayGain || isReopened {
 		return nil
 	}
 	s.short.execution = s.rt.execution

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/access"
@@ -177,6 +178,9 @@ func (x *nearestSearch) nextSpans(ctx context.Context) ([]keySpan, error) {
 
 // spansExcept returns spans that cover a primary index, except for some rows, which must be sorted.
 func spansExcept(prefix []byte, rows []string) (spans []keySpan) {
+	if invariants.Enabled && !slices.IsSorted(rows) {
+		invariants.Violated("the rows that a scan omits are not sorted")
+	}
 	start := prefix
 	for _, row := range pointSpans(prefix, rows) {
 		spans, start = append(spans, keySpan{start, row.start}), keys.Next(row.start)

@@ -33,8 +33,8 @@ func (s *vectorSearch) next(ctx context.Context) ([]string, bool, error) {
 	// The first batch has spare rows, because quantization disturbs the ranking. Each further one doubles the total.
 	n, farthest := max(s.wanted+s.wanted/2+1, len(s.returned)), s.farthestWanted()
 	tooFew := math.IsInf(farthest, 1)
-	for !s.partitions.HasReadEnough(farthest) ||
-		(tooFew && !s.partitions.IsExhausted() && len(s.pool) < poolFactor*(len(s.returned)+n)) {
+	poolIsShort := func() bool { return !s.partitions.IsExhausted() && len(s.pool) < poolFactor*(len(s.returned)+n) }
+	for !s.partitions.HasReadEnough(farthest) || (tooFew && poolIsShort()) {
 		if ok, err := s.readPartition(ctx); !ok {
 			return nil, false, err
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -63,6 +64,9 @@ func compareNulls(a, b, nullsFirst bool) int {
 
 // compareColumns compares value i of a with value j of b. They must have the same type and not be NULL.
 func compareColumns(rt *runtime, a *storedColumn, i int, b *storedColumn, j int) int {
+	if invariants.Enabled && (a.null(i) || b.null(j)) {
+		invariants.Violated("a stored NULL is compared as a value of type %s", a.t)
+	}
 	switch a.kind {
 	case intKind:
 		if !a.t.IsUnsigned() {
@@ -336,6 +340,9 @@ func countingSort(values []int64, descending bool, order []int32) bool {
 
 // compareVectors compares value i of a with value j of b. They must have the same type and not be NULL.
 func compareVectors(rt *runtime, a *vector.Vector, i int, b *vector.Vector, j int) int {
+	if invariants.Enabled && (a.Null(i) || b.Null(j)) {
+		invariants.Violated("a NULL is compared as a value of type %s", a.Type)
+	}
 	switch kindOf(a.Type) {
 	case intKind:
 		if !a.Type.IsUnsigned() {

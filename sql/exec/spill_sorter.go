@@ -63,8 +63,10 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 	if err != nil {
 		return err
 	}
-	if rows := int64(s.store.length); s.limit > 0 && s.limit <= maxHeap &&
-		(rows > 2*s.limit+vector.Size || (!fits && rows > 2*s.limit)) {
+	rows := int64(s.store.length)
+	hasSmallLimit := s.limit > 0 && s.limit <= maxHeap
+	hasSurplus := rows > 2*s.limit+vector.Size || (!fits && rows > 2*s.limit)
+	if hasSmallLimit && hasSurplus {
 		if err := s.prune(); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package exec
 import (
 	"sort"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -90,6 +91,9 @@ func (s *spool) chargeOrSpill() error {
 func (s *spool) spill() error {
 	if s.rows.length == 0 {
 		return nil
+	}
+	if invariants.Enabled && s.rt.env.Disk == nil {
+		invariants.Violated("a query without a disk spills %d rows", s.rows.length)
 	}
 	if s.run == nil {
 		s.run = s.rt.newRun()

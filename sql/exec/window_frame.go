@@ -303,8 +303,8 @@ func infiniteSign(t *types.T, d types.Datum) int {
 // sumConverter returns a function that casts ORDER BY values to the type of value ± offset. For example, a date plus an
 // interval is a timestamp.
 func (f *frame) sumConverter(t *types.T) (func(types.Datum) (types.Datum, error), error) {
-	if t.OID == f.sumType.OID ||
-		(kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8)) {
+	isInteger := t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8
+	if t.OID == f.sumType.OID || (isInteger && kindOf(t) == kindOf(f.sumType)) {
 		return func(d types.Datum) (types.Datum, error) { return d, nil }, nil
 	}
 	cast, ok := types.FindCast(t, f.sumType, types.ImplicitCast)

@@ -143,9 +143,13 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 // round trip. They can if the statement ends with these writes, so that nothing but its other checks can see them.
 func (i *insert) mayDeferChecks() bool {
 	rt := i.rt
-	return rt.env.MayDeferChecks != nil && len(i.writer.checks) > 0 && i.counts && i.writer.member == nil &&
-		len(rt.writers) == 1 && rt.routers == 0 && rt.affected <= maxPendingWrites &&
-		(i.triggers == nil || len(i.triggers.after)+len(i.triggers.afterStatement) == 0) && rt.env.MayDeferChecks()
+	if rt.env.MayDeferChecks == nil || len(i.writer.checks) == 0 {
+		return false
+	}
+	isOnlyWriter := i.writer.member == nil && len(rt.writers) == 1 && rt.routers == 0
+	hasAfterTriggers := i.triggers != nil && len(i.triggers.after)+len(i.triggers.afterStatement) > 0
+	endsStatement := i.counts && isOnlyWriter && !hasAfterTriggers
+	return endsStatement && rt.affected <= maxPendingWrites && rt.env.MayDeferChecks()
 }
 
 func (i *insert) insertRow(ctx context.Context, row []types.Datum) error {

@@ -339,7 +339,8 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 		return nil, err
 	}
 	r.rt.rowByRow = r.rt.rowByRow || b.effects.ordered
-	if (b.triggers || p.CallsVolatileRoutines || r.builder.plan.CallsVolatileRoutines) && !id.moved &&
+	runsNestedStatements := b.triggers || p.CallsVolatileRoutines || r.builder.plan.CallsVolatileRoutines
+	if runsNestedStatements && !id.moved &&
 		(r.rt.mayShareMembers || slices.ContainsFunc(m.writers, (*tableWriter).revisits)) {
 		if r.rt.trackedMembers == nil {
 			r.rt.trackedMembers = map[catalog.ID]bool{}

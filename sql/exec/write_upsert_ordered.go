@@ -58,20 +58,39 @@ func (u *upsert) notInserted(row []types.Datum) {
 	}
 }
 
+// unresolvedColumns remembers the columns of the last table's unresolved keys, which the descriptor has only by name.
+type unresolvedColumns struct {
+	table *catalog.Table
+	keys  [][]catalog.ColumnID
+}
+
+// columnsOf returns, for each of t.UnresolvedKeys, those of its columns that exist.
+func (u *unresolvedColumns) columnsOf(t *catalog.Table) [][]catalog.ColumnID {
+	if u.table == t {
+		return u.keys
+	}
+	u.table, u.keys = t, make([][]catalog.ColumnID, len(t.UnresolvedKeys))
+	for i, k := range t.UnresolvedKeys {
+		for _, name := range k.Columns {
+			if c := t.ColumnNamed(name); c != nil {
+				u.keys[i] = append(u.keys[i], c.ID)
+			}
+		}
+	}
+	return u.keys
+}
+
 // checkUnresolvedKeys returns 23503 if the change of old to row, either of which may be nil, sets a foreign key whose
 // referenced table is missing to a value without a NULL.
 func (rt *runtime) checkUnresolvedKeys(t *catalog.Table, old, row []types.Datum) error {
-	if row == nil || !rt.env.CheckUnresolvedKeys {
+	if row == nil || !rt.env.CheckUnresolvedKeys || len(t.UnresolvedKeys) == 0 {
 		return nil
 	}
-	for _, k := range t.UnresolvedKeys {
-		var columns []catalog.ColumnID
-		for _, name := range k.Columns {
-			if c := t.ColumnNamed(name); c != nil && !row[c.ID-1].Null {
-				columns = append(columns, c.ID)
-			}
-		}
-		if len(columns) == len(k.Columns) && (old == nil || !identicalIn(t, old, row, columns)) {
+	isNull := func(id catalog.ColumnID) bool { return row[id-1].Null }
+	for i, columns := range rt.unresolved.columnsOf(t) {
+		k := &t.UnresolvedKeys[i]
+		hasValue := len(columns) == len(k.Columns) && !slices.ContainsFunc(columns, isNull)
+		if hasValue && (old == nil || !identicalIn(t, old, row, columns)) {
 			return pgerror.Newf(pgerror.ForeignKeyViolation,
 				"insert or update on table %q violates its foreign key to the missing table %q", t.Name, k.Table)
 		}

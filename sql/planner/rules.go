@@ -104,8 +104,10 @@ func (r *rewriter) dependOn(p *plan.Plan) {
 // that is the same kind of statement; see "Rules and Command Status" in the PostgreSQL manual.
 func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting) {
 	w, steps := r.whole, r.whole.Rewritten
-	if len(path) == 0 || (!r.original && found.Tag == w.Tag && path[len(path)-1].Instead()) {
-		steps.Counted, r.original = len(steps.Steps), len(path) == 0
+	isOriginal := len(path) == 0
+	replacesOriginal := !isOriginal && found.Tag == w.Tag && path[len(path)-1].Instead()
+	if isOriginal || (replacesOriginal && !r.original) {
+		steps.Counted, r.original = len(steps.Steps), isOriginal
 	}
 	if len(p.Columns) > 0 && found.Tag != plan.TagSelect {
 		steps.Returning, w.Columns, w.Metadata = len(steps.Steps), p.Columns, p.Metadata

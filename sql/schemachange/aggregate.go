@@ -155,8 +155,10 @@ func (d *aggregateDefinition) setMode(
 		return nil, nil, err
 	}
 	m.Transition = transition.OID
-	if !transition.CalledOnNull && m.Initial == nil && (len(args) < 2 || !types.PassesUnchanged(args[1], state) ||
-		(state.IsPolymorphic() && state.OID != args[1].OID)) {
+	startsWithInput := !transition.CalledOnNull && m.Initial == nil
+	inputFitsState := len(args) >= 2 && types.PassesUnchanged(args[1], state) &&
+		(!state.IsPolymorphic() || state.OID == args[1].OID)
+	if startsWithInput && !inputFitsState {
 		return nil, nil, invalidDefinition("must not omit initial value when transition function is strict and " +
 			"transition type is not compatible with input type")
 	}
@@ -195,8 +197,8 @@ func (d *aggregateDefinition) setState(ctx context.Context, m *catalog.Aggregate
 	if err != nil {
 		return nil, err
 	}
-	if state.IsPseudo() && !state.IsPolymorphic() &&
-		(state.OID != types.InternalOID || !d.env.auth.rights.Superuser()) {
+	isAllowedInternal := state.OID == types.InternalOID && d.env.auth.rights.Superuser()
+	if state.IsPseudo() && !state.IsPolymorphic() && !isAllowedInternal {
 		return nil, invalidDefinition("aggregate transition data type cannot be %s", state.SQLName)
 	}
 	if detail := undeterminedResult(state, d.args); detail != "" {

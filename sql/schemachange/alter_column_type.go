@@ -358,8 +358,9 @@ func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 func keysOnColumns(t *catalog.Table, columns ...catalog.ColumnID) []catalog.ForeignKey {
 	listed := func(id catalog.ColumnID) bool { return slices.Contains(columns, id) }
 	return slices.DeleteFunc(slices.Concat(t.ForeignKeys, t.ReferencedBy), func(f catalog.ForeignKey) bool {
-		return f.ToPartition || !((f.Table == t.ID && slices.ContainsFunc(f.Columns, listed)) ||
-			(f.ReferencedTable == t.ID && slices.ContainsFunc(f.ReferencedColumns, listed)))
+		isFrom := f.Table == t.ID && slices.ContainsFunc(f.Columns, listed)
+		isTo := f.ReferencedTable == t.ID && slices.ContainsFunc(f.ReferencedColumns, listed)
+		return f.ToPartition || (!isFrom && !isTo)
 	})
 }
 

@@ -36,8 +36,10 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	change := fieldChange{old: a.old, changed: a.table, fillsNew: a.addsDefault}
 	for _, c := range a.table.VisibleColumns() {
 		added := a.old.Column(c.ID) == nil
-		change.fillsNew = change.fillsNew || (added &&
-			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID })))
+		isSet := func(s columnValue) bool { return s.column == c.ID }
+		if added && (c.Missing != nil || slices.ContainsFunc(a.set, isSet)) {
+			change.fillsNew = true
+		}
 	}
 	if err := a.env.changeFields(ctx, change, func() error { return a.store(ctx) }); err != nil || !a.rewrite {
 		return err

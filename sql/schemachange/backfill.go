@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -63,8 +64,23 @@ func (env *Env) showIndexBuild(command string, concurrently bool, table catalog.
 	}
 }
 
+// assertConcurrent checks that the build can tolerate other transactions that write the table.
+func (b *indexBuild) assertConcurrent() {
+	if !b.separateTxns {
+		invariants.Violated("a concurrent build for table %q runs in the statement's transaction", b.target.Name)
+	}
+	for _, ix := range b.indexes {
+		if b.ingest && (ix.Unique || ix.Recorded) {
+			invariants.Violated("the unique or recorded index %q is ingested while others write it", ix.Name)
+		}
+	}
+}
+
 // run writes the index entries of all rows.
 func (b *indexBuild) run(ctx context.Context) error {
+	if invariants.Enabled && b.concurrent {
+		b.assertConcurrent()
+	}
 	b.env.progress.Update(func(p *catalog.Progress) {
 		p.Phase, p.Relation, p.Rows = "building index", b.target.ID, 0
 	})

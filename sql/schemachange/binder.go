@@ -205,7 +205,7 @@ func (b bound) foldsToConstant() bool {
 	})
 }
 
-// ParseExpression parses an expression.
+// ParseExpression parses an expression. Besides syntax errors, it returns XX001 if the text is not one expression.
 func ParseExpression(text string) (parser.Expression, error) {
 	statements, err := postgres.ParseStored("SELECT " + text)
 	if err != nil {

@@ -50,8 +50,10 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	// Loading a table that others may use requires a statement that is alone in a SERIALIZABLE transaction. At weaker
 	// levels it could not read, and so could not copy, the rows that others write during the load.
 	alone := env.tx.autoCommit && !env.tx.kv.Options().Isolation.IsWeak()
-	if (!exclusive && !alone) || !env.tx.canLoad() || len(t.ReferencedBy) > 0 ||
-		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
+	if (!exclusive && !alone) || !env.tx.canLoad() {
+		return nil, nil
+	}
+	if len(t.ReferencedBy) > 0 || slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
 	if !exclusive && t.Expiry() != nil && exec.SettledExpiryTime(env.types) < env.types.ExpiryTime {

@@ -174,7 +174,8 @@ func (env *Env) hasAssignmentCast(ctx context.Context, from, to *types.T) (bool,
 	casts, err := catalog.DefinitionsNamed[*catalog.Cast](ctx, env.catalog, catalog.Name{Object: catalog.CastName})
 	return slices.ContainsFunc(casts, func(f *catalog.Cast) bool {
 		source, target := f.Source.OID, f.Target.OID
-		return f.Context <= types.AssignmentCast && ((source == from.OID && target == to.OID) ||
-			(from.Elem != nil && to.Elem != nil && source == from.Elem.OID && target == to.Elem.OID))
+		ofWhole := source == from.OID && target == to.OID
+		ofElements := from.Elem != nil && to.Elem != nil && source == from.Elem.OID && target == to.Elem.OID
+		return f.Context <= types.AssignmentCast && (ofWhole || ofElements)
 	}), err
 }

@@ -249,13 +249,21 @@ func deleteSets(t *catalog.Table, k *parser.Constraint) (ids []catalog.ColumnID,
 	return ids, nil
 }
 
+// isOwnRelation reports whether r, the result of looking up the table's name, is the table. A new one is not found.
+func (c *tableChange) isOwnRelation(r catalog.Relation) bool {
+	if r == nil {
+		return c.isNew
+	}
+	return r.Head().ID == c.table.ID
+}
+
 // referencedTable returns the modifiable copy of the table that a foreign key references. That is either the table
 // being changed or another one, which it locks.
 func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint) (*catalog.Table, error) {
 	env, name := c.env, *k.References
 	if name.Name == c.table.Name && (name.Schema == "" || name.Schema == c.schema.Name) {
-		if r, err := env.catalog.Relation(ctx, nameOf(name)); err == nil &&
-			((r == nil && c.isNew) || (r != nil && r.Head().ID == c.table.ID)) {
+		r, err := env.catalog.Relation(ctx, nameOf(name))
+		if err == nil && c.isOwnRelation(r) {
 			return c.table, nil
 		}
 	}

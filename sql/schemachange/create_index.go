@@ -261,9 +261,13 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 		if column == nil || column.Hidden {
 			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", e.Column)
 		}
-		if t, err := c.env.collated(ctx, column.Type, e.Collation); err != nil ||
-			t.Collation == column.Type.Collation || (t.CollatesLike(column.Type) && !t.Collation.IsUserDefined()) {
+		t, err := c.env.collated(ctx, column.Type, e.Collation)
+		if err != nil {
 			return column, err
+		}
+		isEquivalent := t.CollatesLike(column.Type) && !t.Collation.IsUserDefined()
+		if t.Collation == column.Type.Collation || isEquivalent {
+			return column, nil
 		}
 		e.Expression = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{e.Column}}
 	}

@@ -6,6 +6,9 @@
 //	                       │  transactions or as ingested SSTables
 //	                       └→ jobs, which delete dropped data and undo failed index builds
 //
+// An exported function names the errors that are particular to it. Those of the binder, the catalog, locks and the
+// transaction are passed on.
+//
 // # Concurrency with DML
 //
 // A statement that changes a table first locks it in the mode that PostgreSQL uses (lock_mode.go). It waits for the

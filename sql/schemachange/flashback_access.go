@@ -147,8 +147,8 @@ func (f *flashback) isNoMoreExposed(old, now catalog.Descriptor) bool {
 // checkViewAccess returns error 55000 if the old definition of a view would run for other roles or with other rights.
 func (f *flashback) checkViewAccess(old, now *catalog.View) error {
 	isSame := old.Query == now.Query && old.Orphaned == now.Orphaned && reflect.DeepEqual(old.Rules, now.Rules)
-	if (isSame || f.isNoMoreExposed(old, now)) && old.SecurityInvoker() == now.SecurityInvoker() &&
-		old.SecurityBarrier() == now.SecurityBarrier() {
+	sameSecurity := old.SecurityInvoker() == now.SecurityInvoker() && old.SecurityBarrier() == now.SecurityBarrier()
+	if (isSame || f.isNoMoreExposed(old, now)) && sameSecurity {
 		return nil
 	}
 	return errReveals(now)

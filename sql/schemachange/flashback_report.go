@@ -75,7 +75,8 @@ func (f *flashback) reportDescriptor(r *FlashbackReport, id catalog.ID) {
 		c.Rows = f.rows[id]
 	}
 	_, isView := cmp.Or(d, now).(*catalog.View)
-	if ((t != nil && t.Incremental == nil) || (isView && now != nil)) && f.scope[id] && !f.isWhole() {
+	canBeNamed := (t != nil && t.Incremental == nil) || (isView && now != nil)
+	if canBeNamed && f.scope[id] && !f.isWhole() {
 		r.UndoTables = append(r.UndoTables, slices.Concat(before, after)[0].Identity)
 	}
 	switch {

@@ -192,9 +192,13 @@ func (f *flashback) repairDependencies(ctx context.Context) (grew bool, _ error)
 
 // keepsPart reports whether a part of a descriptor in the scope is taken from the present.
 func (f *flashback) keepsPart(holder catalog.ID, part catalog.Address) bool {
-	return f.present.Get(holder) != nil &&
-		(part.Catalog == catalog.PgPublicationRel || (part.Catalog == catalog.PgPolicy && !f.isWhole() &&
-			f.present.graph.Exists(part)))
+	if f.present.Get(holder) == nil {
+		return false
+	}
+	if part.Catalog == catalog.PgPolicy {
+		return !f.isWhole() && f.present.graph.Exists(part)
+	}
+	return part.Catalog == catalog.PgPublicationRel
 }
 
 // keyAt returns the foreign key of d that has an address, or nil.
@@ -230,9 +234,12 @@ func (v *schemaVersion) satisfies(d catalog.Descriptor, e catalog.Dependency, so
 
 // keepsFields reports whether two versions of a type, which may be nil, store the same fields at every depth.
 func keepsFields(from, to *types.T) bool {
+	if from == nil || to == nil {
+		return true
+	}
 	keepsField := func(a, b types.Field) bool { return keepsFields(a.Type, b.Type) }
-	return from == nil || to == nil || (keepsFields(from.Elem, to.Elem) && keepsFields(from.Subtype, to.Subtype) &&
-		compareFields(from, to) == fieldDifference{} && slices.EqualFunc(from.Fields, to.Fields, keepsField))
+	return keepsFields(from.Elem, to.Elem) && keepsFields(from.Subtype, to.Subtype) &&
+		compareFields(from, to) == fieldDifference{} && slices.EqualFunc(from.Fields, to.Fields, keepsField)
 }
 
 func (v *schemaVersion) describe(ctx context.Context, a catalog.Address) string {
@@ -284,7 +291,9 @@ func (f *flashback) regainDependents(ctx context.Context) (grew bool, _ error) {
 // back. unfit has those that also depend on something which the target lacks.
 func (f *flashback) lostDependents(d catalog.Descriptor) (lost []catalog.Address, unfit map[catalog.Address]bool) {
 	isDropped := f.present.Get(d.Head().ID) == nil
-	if r, ok := d.(catalog.Relation); isDropped && (!ok || (asView(r) == nil && d.Kind() != catalog.FunctionKind)) {
+	r, ok := d.(catalog.Relation)
+	isViewOrFunction := ok && (asView(r) != nil || d.Kind() == catalog.FunctionKind)
+	if isDropped && !isViewOrFunction {
 		return nil, nil
 	}
 	unfit = map[catalog.Address]bool{}

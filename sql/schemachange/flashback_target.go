@@ -241,8 +241,9 @@ func referencedIndex(t *catalog.Table, k *catalog.ForeignKey) (found *catalog.In
 	}
 	columns := slices.Sorted(slices.Values(k.ReferencedColumns))
 	for _, ix := range t.Keys() {
-		if ix.Unique && ix.Predicate == 0 && !ix.Incomplete && (found == nil || ix.ID == k.ReferencedIndex) &&
-			slices.Equal(slices.Sorted(slices.Values(ix.KeyColumnIDs())), columns) {
+		isKey := ix.Unique && ix.Predicate == 0 && !ix.Incomplete
+		isPreferred := found == nil || ix.ID == k.ReferencedIndex
+		if isKey && isPreferred && slices.Equal(slices.Sorted(slices.Values(ix.KeyColumnIDs())), columns) {
 			found = ix
 		}
 	}

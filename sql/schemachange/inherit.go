@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
@@ -109,6 +110,9 @@ func (c *tableChange) checkParent(ctx context.Context, parent *catalog.Table) er
 
 // link records that child inherits from parent. Both must be clones.
 func link(parent, child *catalog.Table) {
+	if invariants.Enabled && parent.ID == child.ID {
+		invariants.Violated("table %q inherits from itself", child.Name)
+	}
 	child.Parents = append(slices.Clip(child.Parents), parent.ID)
 	at, _ := slices.BinarySearch(parent.Children, child.ID)
 	parent.Children = slices.Insert(slices.Clip(parent.Children), at, child.ID)
@@ -313,7 +317,12 @@ func (c *tableChange) mergeCheck(k *catalog.Check) (bool, error) {
 		return false, invalidTable("cannot add NO INHERIT constraint to partitioned table %q", t.Name)
 	}
 	old := checkNamed(t, k.Name)
-	if old == nil || old.Expr != k.Expr || (!k.OnlyInherited && (!old.OnlyInherited || (t.IsPartition() && !c.isNew))) {
+	if old == nil || old.Expr != k.Expr {
+		return false, nil
+	}
+	isExistingPartition := t.IsPartition() && !c.isNew
+	mayMerge := k.OnlyInherited || (old.OnlyInherited && !isExistingPartition)
+	if !mayMerge {
 		return false, nil
 	}
 	conflict := ""

@@ -171,8 +171,10 @@ func (a *alteration) checkConstraintCommand(c *parser.AlterCommand) error {
 	switch c.Kind {
 	case parser.DropConstraint:
 		k, ix, f := checkNamed(t, c.Name), t.IndexNamed(c.Name), foreignKeyNamed(t, c.Name)
-		if !a.inherits && ((k != nil && k.InheritCount > 0) || (ix != nil && ix.Constraint && ix.Parent != 0) ||
-			(f != nil && f.Parent != 0)) {
+		isInheritedCheck := k != nil && k.InheritCount > 0
+		isInheritedKey := ix != nil && ix.Constraint && ix.Parent != 0
+		isInheritedForeignKey := f != nil && f.Parent != 0
+		if !a.inherits && (isInheritedCheck || isInheritedKey || isInheritedForeignKey) {
 			return invalidTable("cannot drop inherited constraint %q of relation %q", c.Name, t.Name)
 		}
 		if k != nil && a.only && t.IsPartitioned() && len(t.Children) > 0 {

@@ -332,13 +332,15 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) error {
 func (env *Env) findDropped(ctx context.Context, s *parser.Drop, n parser.ObjectName) (object, error) {
 	o, err := env.find(ctx, n)
 	isRelation := n.Kind <= parser.ObjectSequence
-	switch code := pgerror.Code(err); {
+	code := pgerror.Code(err)
+	isOtherKind := code == pgerror.WrongObjectType || (err == nil && o.holder == nil)
+	switch {
 	case isRelation && code == pgerror.UndefinedTable:
 		if n.Kind == parser.ObjectIndex {
 			code = pgerror.UndefinedObject
 		}
 		return o, pgerror.Newf(code, "%s %q does not exist", noun(n.Kind), n.Name.Name)
-	case s.KeepDependentViews && s.IfExists && (code == pgerror.WrongObjectType || (err == nil && o.holder == nil)):
+	case s.KeepDependentViews && s.IfExists && isOtherKind:
 		env.report.notice(pgerror.SuccessfulCompletion, "%q is not %s, skipping", n.Name.Name, withArticle(n.Kind))
 		return object{}, nil
 	case isRelation && code == pgerror.WrongObjectType && o.ID < catalog.FirstUserID:

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -48,6 +49,9 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 func (env *Env) rewrite(
 	ctx context.Context, old, t *catalog.Table, r *reservation, transform func(row []types.Datum) error,
 ) error {
+	if invariants.Enabled && t.Primary.ID == old.Primary.ID {
+		invariants.Violated("table %q is rewritten into the index that holds its rows", t.Name)
+	}
 	if err := env.audit(old, catalog.WriteAccess); err != nil {
 		return err
 	}

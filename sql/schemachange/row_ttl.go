@@ -78,8 +78,12 @@ func (a *alteration) checkTTLColumnKept() error {
 // dependsOnExpiredRows reports whether the statement reads the stored rows, or would make expired rows visible again.
 func (a *alteration) dependsOnExpiredRows() bool {
 	before, after := a.old.Expiry(), a.table.Expiry()
-	return before != nil && (after == nil || after.Column != before.Column || after.TTL > before.TTL || a.rewrite ||
-		len(a.built)+len(a.notNullToValidate)+len(a.checksToValidate)+len(a.keysToValidate) > 0)
+	if before == nil {
+		return false
+	}
+	revealsRows := after == nil || after.Column != before.Column || after.TTL > before.TTL
+	readsRows := a.rewrite || len(a.built)+len(a.notNullToValidate)+len(a.checksToValidate)+len(a.keysToValidate) > 0
+	return revealsRows || readsRows
 }
 
 // deleteExpired deletes the expired rows of a table, if it has a TTL. A statement calls it before it builds an index or

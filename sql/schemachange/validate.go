@@ -179,8 +179,10 @@ func (env *Env) newKeyMatcher(
 			if key == nil && !matched {
 				return violated(row)
 			}
-			if n := len(asking); key == nil || found.has(key[prefix:]) || (n > 0 &&
-				bytes.Equal(batch.Requests[n-1].Key, key)) {
+			if key == nil || found.has(key[prefix:]) {
+				continue
+			}
+			if n := len(asking); n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) { // The previous row asks for it.
 				continue
 			}
 			asking = append(asking, row)

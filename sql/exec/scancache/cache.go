@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -109,6 +110,10 @@ func (c *Cache) Add(s *Segment) {
 	s.Touch()
 	c.chargeLocked(s, s.size())
 	all = slices.Concat(all[:i], []*Segment{s}, all[i:])
+	byKey := func(a, b *Segment) int { return bytes.Compare(a.Span.Key, b.Span.Key) }
+	if invariants.Enabled && !slices.IsSortedFunc(all, byKey) {
+		invariants.Violated("the segment at %q leaves the cache unsorted", s.Span.Key)
+	}
 	c.segments.Store(&all)
 	if c.expiry == nil {
 		c.expiry = time.AfterFunc(changedFor, c.expire)

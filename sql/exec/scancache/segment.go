@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 )
@@ -48,6 +49,7 @@ const segmentOverhead = 512
 
 // NewSegment copies the result of a scan of span at a timestamp. The entries must take less than 4 GiB.
 func NewSegment(span kvpb.Span, at hlc.Timestamp, entries []kvpb.KeyValue) *Segment {
+	assertSorted(entries)
 	s := &Segment{Span: kvpb.Span{Key: bytes.Clone(span.Key), EndKey: bytes.Clone(span.EndKey)}, At: at}
 	if len(entries) == 0 {
 		return s
@@ -73,9 +75,18 @@ func NewSegment(span kvpb.Span, at hlc.Timestamp, entries []kvpb.KeyValue) *Segm
 	return s
 }
 
+// assertSorted checks that entries are in the order of their keys, on which Search and Merge rely.
+func assertSorted(entries []kvpb.KeyValue) {
+	byKey := func(a, b kvpb.KeyValue) int { return bytes.Compare(a.Key, b.Key) }
+	if invariants.Enabled && !slices.IsSortedFunc(entries, byKey) {
+		invariants.Violated("the entries or changes of a segment are not sorted")
+	}
+}
+
 // Differences returns those changes that s does not have already. changes are the keys of its span that may differ at
 // a later timestamp, in ascending order, with a nil value for one that is absent. If none does, s is confirmed.
 func (s *Segment) Differences(at hlc.Timestamp, changes []kvpb.KeyValue) []kvpb.KeyValue {
+	assertSorted(changes)
 	changes = slices.DeleteFunc(slices.Clone(changes), func(c kvpb.KeyValue) bool {
 		if i := s.Search(c.Key, 0); i < s.Len() && bytes.Equal(s.Key(i), c.Key) {
 			return c.Value != nil && bytes.Equal(s.Entry(i).Value, c.Value)
@@ -93,6 +104,7 @@ func (s *Segment) Differences(at hlc.Timestamp, changes []kvpb.KeyValue) []kvpb.
 func (s *Segment) Merge(
 	first, end int, changes []kvpb.KeyValue, kept func(first, end int), changed func(kvpb.KeyValue),
 ) {
+	assertSorted(changes)
 	for _, c := range changes {
 		at := s.Search(c.Key, first)
 		if first < at {

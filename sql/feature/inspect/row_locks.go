@@ -62,8 +62,8 @@ func listRowLocks(ctx context.Context, s feature.Session, a *feature.Arguments) 
 	prefix := t.IndexPrefix(&t.Primary)
 	l := &rowLocks{session: s, rest: kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}}
 	schema, err := s.Transaction().SchemaByID(ctx, t.Schema)
-	if err == nil && denied == nil && !rights.SubjectToRowSecurity(t) &&
-		(schema.IsTemporary() || rights.May(schema, catalog.MayUse)) {
+	readsAllRows := denied == nil && !rights.SubjectToRowSecurity(t)
+	if err == nil && readsAllRows && (schema.IsTemporary() || rights.May(schema, catalog.MayUse)) {
 		var key []catalog.ColumnID
 		for _, c := range t.Primary.Columns {
 			key = append(key, c.Column)

@@ -102,7 +102,8 @@ func newService(n *feature.Node) *Service {
 }
 
 // Submit creates a job of the kind Import or Export in t, and returns its ID. subject names the table or the query for
-// users. It fails if the options are invalid or the location cannot be reached.
+// users. The error is 0A000 for an unknown format, and 22023 for an option of CSV with Parquet. It also fails if the
+// options are invalid or the location cannot be reached.
 func (s *Service) Submit(ctx context.Context, t *txn.Txn, kind, subject string, r *Request) (int64, error) {
 	store, err := objectstore.Open(r.Location)
 	if err != nil {

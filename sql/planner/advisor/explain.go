@@ -25,8 +25,9 @@ func AddToExplain(
 	ctx context.Context, c *bind.Context, statement parser.Node, p *plan.Plan, o *explain.Options,
 	notice func(*pgerror.Error),
 ) error {
-	if !o.Recommend && (!o.Costs || o.Format != explain.TextFormat || notice == nil ||
-		o.Planning > maxUnrequestedPlanning) {
+	isForPeople := o.Costs && o.Format == explain.TextFormat
+	volunteers := notice != nil && isForPeople && o.Planning <= maxUnrequestedPlanning
+	if !o.Recommend && !volunteers {
 		return nil
 	}
 	list, err := Recommend(ctx, c.Resolver, p, func(r catalog.Resolver) (*plan.Plan, error) {

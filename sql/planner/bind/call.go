@@ -370,9 +370,11 @@ func (b *binder) setInList(
 	}
 	if len(bound.ReturnTypes) <= 1 { // Identical calls are evaluated only once.
 		for _, o := range s.sets {
-			if plan.SameFunction(o.item.Function, bound) && plan.EqualLists(o.item.Arguments, arguments) &&
-				(s.clause.namesTargets() || (bound.Volatility != 'v' &&
-					!slices.ContainsFunc(arguments, plan.IsVolatile))) {
+			if !plan.SameFunction(o.item.Function, bound) || !plan.EqualLists(o.item.Arguments, arguments) {
+				continue
+			}
+			isVolatile := bound.Volatility == 'v' || slices.ContainsFunc(arguments, plan.IsVolatile)
+			if s.clause.namesTargets() || !isVolatile {
 				return b.Variable(o.item.Columns[0]), nil
 			}
 		}

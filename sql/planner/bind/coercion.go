@@ -162,8 +162,7 @@ func (b *binder) castTo(
 	case *plan.ArrayOf:
 		// A stored array is cast as a whole, because such a cast is not printed and those of its elements would be.
 		// Rows are the exception, because they must record the fields of their type.
-		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
-			to.OID != types.OIDVectorOID && (!isStoredAssignment || to.Elem.IsNamedRow()) {
+		if to.Family == types.ArrayFamily && isTrueArray(to) && (!isStoredAssignment || to.Elem.IsNamedRow()) {
 			if r, ok, err := b.coerceArray(x, to.AsDomain(nil), context, at); ok || err != nil {
 				return r, ok, err
 			}
@@ -247,8 +246,9 @@ func (b *binder) typeFields(
 	for i, f := range row.Fields {
 		want := to.Fields[i].Type
 		defined := b.definedCast(f.Type(), want)
-		if _, nested := plan.RowConstructor(f); isUnknown(f) || (nested && want.IsNamedRow()) ||
-			(defined != nil && defined.Context <= context) {
+		_, nested := plan.RowConstructor(f)
+		usesDefinedCast := defined != nil && defined.Context <= context
+		if isUnknown(f) || (nested && want.IsNamedRow()) || usesDefinedCast {
 			if typed.Fields[i], err = b.mustCoerce(f, want, context, at); err != nil {
 				return nil, err
 			}

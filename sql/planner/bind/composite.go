@@ -32,9 +32,7 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 		if err != nil {
 			return nil, err
 		}
-		nested = nested ||
-			(elements[i].Type().Elem != nil && elements[i].Type().OID != types.Int2VectorOID &&
-				elements[i].Type().OID != types.OIDVectorOID)
+		nested = nested || isTrueArray(elements[i].Type())
 		at[i] = leftmost(x)
 	}
 	if want != nil {
@@ -367,4 +365,9 @@ func (b *binder) subscriptFixedLength(
 		return part, nil
 	}
 	return b.subscript(s, part, steps[1:], at)
+}
+
+// isTrueArray reports whether t has elements and is not one of the catalog's vector types, which never nest.
+func isTrueArray(t *types.T) bool {
+	return t.Elem != nil && t.OID != types.Int2VectorOID && t.OID != types.OIDVectorOID
 }

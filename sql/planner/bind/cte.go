@@ -398,8 +398,11 @@ func (b *binder) recursiveUnion(
 func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
 	c := b.TypeOf(step.id).Collation
 	explicit := step.value != nil && step.value.Type().ExplicitCollation
-	if c != initial.Collation &&
-		((initial.Collation.IsDefault() && c.IsLinguistic()) || (!initial.Collation.IsDefault() && explicit)) {
+	overrides := explicit
+	if initial.Collation.IsDefault() {
+		overrides = c.IsLinguistic()
+	}
+	if c != initial.Collation && overrides {
 		return c
 	}
 	return nil

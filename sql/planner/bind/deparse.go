@@ -255,21 +255,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.constant(x, true)
 		d.text(after)
 	case *plan.Variable:
-		if d.trace != nil && slices.Contains(d.trace.anyValues, x) {
-			d.text("pg_catalog." + dialect().Rules().AnyValue + "(")
-			defer d.text(")")
-		}
-		reference := ""
-		if d.store != nil && d.printer != nil {
-			reference = d.printer.useColumn(x.ID)
-		}
-		if reference != "" {
-			d.text(reference)
-		} else if name, ok := d.trace.nameOf(x); ok {
-			d.text(d.printer.columnName(name))
-		} else if d.call == nil || !d.call(d, x.ID) {
-			d.text(d.names(x.ID))
-		}
+		d.variable(x)
 	case *plan.Parameter:
 		d.parameter(x)
 	case *plan.Call:
@@ -298,20 +284,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.IsTruth:
 		d.test(x.Argument, x, " IS "+not(x.Negated)+[...]string{"FALSE", "TRUE", "UNKNOWN"}[x.Value])
 	case *plan.Distinct:
-		if x.Negated {
-			d.open()
-			d.text("NOT ")
-			defer d.close()
-			if d.pretty {
-				d.text("(")
-				defer d.text(")")
-			}
-		}
-		d.open()
-		d.operand(d.argument(x.Left, x.Equal, 0), x, true, true)
-		d.text(" IS DISTINCT FROM ")
-		d.comparand(x.Equal, func() { d.operand(d.argument(x.Right, x.Equal, 1), x, true, false) })
-		d.close()
+		d.distinct(x)
 	case *plan.NullIf:
 		d.text("NULLIF(")
 		d.expression(x.Left, true)
@@ -333,41 +306,13 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.InList:
 		d.inList(x)
 	case *plan.AnyAll:
-		d.open()
-		d.operand(d.argument(x.Left, x.Operator, 0), x, true, true)
-		d.text(" " + d.operatorName(x.Written, x.Operator) + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
-		d.operand(x.Array, x, true, false)
-		if _, bare := x.Array.(*plan.Subquery); bare { // Without a cast, it would read back as ANY (subquery).
-			d.text("::" + d.typeName(x.Array.Type()))
-		}
-		d.text(")")
-		d.close()
+		d.anyAll(x)
 	case *plan.ArrayOf:
 		d.array(x)
 	case *plan.RowOf:
-		if x.WholeRowOf != nil && d.trace != nil {
-			d.wholeRow(x)
-			break
-		}
-		if d.setCall(x) {
-			break
-		}
-		d.text("ROW(")
-		for i, field := range x.Fields {
-			if i > 0 {
-				d.text(", ")
-			}
-			d.listItem(field)
-		}
-		d.text(")")
+		d.rowOf(x)
 	case *plan.Field:
-		switch x.Row.(type) {
-		case *plan.Field, *plan.Subscript:
-			d.expression(x.Row, false)
-		default:
-			d.parenthesized(x.Row)
-		}
-		d.text("." + d.fieldName(x))
+		d.field(x)
 	case *plan.Subscript:
 		d.subscript(x)
 	case *plan.DomainValue:
@@ -375,6 +320,85 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.Subquery:
 		d.subquery(x)
 	}
+}
+
+func (d *deparser) variable(x *plan.Variable) {
+	if d.trace != nil && slices.Contains(d.trace.anyValues, x) {
+		d.text("pg_catalog." + dialect().Rules().AnyValue + "(")
+		defer d.text(")")
+	}
+	reference := ""
+	if d.store != nil && d.printer != nil {
+		reference = d.printer.useColumn(x.ID)
+	}
+	if reference != "" {
+		d.text(reference)
+	} else if name, ok := d.trace.nameOf(x); ok {
+		d.text(d.printer.columnName(name))
+	} else if d.call == nil || !d.call(d, x.ID) {
+		d.text(d.names(x.ID))
+	}
+}
+
+func (d *deparser) distinct(x *plan.Distinct) {
+	if x.Negated {
+		d.open()
+		d.text("NOT ")
+		defer d.close()
+		if d.pretty {
+			d.text("(")
+			defer d.text(")")
+		}
+	}
+	d.open()
+	d.operand(d.argument(x.Left, x.Equal, 0), x, true, true)
+	d.text(" IS DISTINCT FROM ")
+	d.comparand(x.Equal, func() { d.operand(d.argument(x.Right, x.Equal, 1), x, true, false) })
+	d.close()
+}
+
+func (d *deparser) anyAll(x *plan.AnyAll) {
+	quantifier := " ANY ("
+	if x.All {
+		quantifier = " ALL ("
+	}
+	d.open()
+	d.operand(d.argument(x.Left, x.Operator, 0), x, true, true)
+	d.text(" " + d.operatorName(x.Written, x.Operator) + quantifier)
+	d.operand(x.Array, x, true, false)
+	if _, bare := x.Array.(*plan.Subquery); bare { // Without a cast, it would read back as ANY (subquery).
+		d.text("::" + d.typeName(x.Array.Type()))
+	}
+	d.text(")")
+	d.close()
+}
+
+func (d *deparser) rowOf(x *plan.RowOf) {
+	if x.WholeRowOf != nil && d.trace != nil {
+		d.wholeRow(x)
+		return
+	}
+	if d.setCall(x) {
+		return
+	}
+	d.text("ROW(")
+	for i, field := range x.Fields {
+		if i > 0 {
+			d.text(", ")
+		}
+		d.listItem(field)
+	}
+	d.text(")")
+}
+
+func (d *deparser) field(x *plan.Field) {
+	switch x.Row.(type) {
+	case *plan.Field, *plan.Subscript:
+		d.expression(x.Row, false)
+	default:
+		d.parenthesized(x.Row)
+	}
+	d.text("." + d.fieldName(x))
 }
 
 func (d *deparser) wholeRow(x *plan.RowOf) {

@@ -120,11 +120,13 @@ func (p *queryPrinter) currentOutputs(e parser.TableExpression, r *relation) (o 
 // relies reports whether the query may use a name without the name of a FROM item as its qualifier, so that a column of
 // that item can neither lose the name nor gain it.
 func (t *trace) relies(item parser.TableExpression, name string) bool {
-	return slices.Contains(t.unqualified, name) || slices.Contains(t.wholeRows, name) ||
-		(t.inAliasedJoin(item) && t.mentions(name)) ||
-		slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
-			return slices.Contains(t.relations[j].columns, name) && joinContains(j, item)
-		})
+	if slices.Contains(t.unqualified, name) || slices.Contains(t.wholeRows, name) {
+		return true
+	}
+	exposesName := func(j *parser.Join) bool {
+		return slices.Contains(t.relations[j].columns, name) && joinContains(j, item)
+	}
+	return (t.inAliasedJoin(item) && t.mentions(name)) || slices.ContainsFunc(t.joins, exposesName)
 }
 
 // nameForAdded returns a name for a new column that no name in the query could resolve to. taken are the printed names

@@ -344,8 +344,11 @@ func (p *queryPrinter) direction(descending, nullsFirst bool) {
 // if a copy may not be recognized as the same expression, or may be taken for an equal volatile one.
 func (p *queryPrinter) sortTarget(s *tracedSelect, i int) {
 	value := s.targets[i].value
-	if p.session == nil && i < s.visible && (plan.HasSubquery(value) || isSignedConstant(value) ||
-		plan.IsVolatile(value) || slices.ContainsFunc(plan.ColumnsOf(value).IDs(), p.trace.isCall)) {
+	needsPosition := func() bool {
+		return plan.HasSubquery(value) || isSignedConstant(value) || plan.IsVolatile(value) ||
+			slices.ContainsFunc(plan.ColumnsOf(value).IDs(), p.trace.isCall)
+	}
+	if p.session == nil && i < s.visible && needsPosition() {
 		p.text(strconv.Itoa(i + 1))
 		return
 	}

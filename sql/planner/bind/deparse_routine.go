@@ -415,7 +415,8 @@ func (p *queryPrinter) targetColumn(r catalog.Relation, name string) *catalog.Co
 // or a row constructor, and a user-defined cast.
 func (p *queryPrinter) convertedFor(c *catalog.Column, value plan.Scalar) plan.Scalar {
 	b, t := p.binder, c.Type.AsDomain(nil).WithTypmod(-1)
-	if isUnknown(value) || (value.Type().OID != t.OID && (t.HasNamedRows() || b.definedCast(value.Type(), t) != nil)) {
+	dependsOnCatalog := func(from *types.T) bool { return t.HasNamedRows() || b.definedCast(from, t) != nil }
+	if from := value.Type(); isUnknown(value) || (from.OID != t.OID && dependsOnCatalog(from)) {
 		if typed, err := b.mustCoerce(value, t, types.AssignmentCast, parser.NoPosition); err == nil {
 			return typed
 		}

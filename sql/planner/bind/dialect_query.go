@@ -159,7 +159,11 @@ func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) erro
 // and ORDER BY expressions. isColumn is true if a column at this level has the same name.
 func (s *scope) target(name string, isColumn bool) plan.Scalar {
 	i := slices.IndexFunc(s.targets, func(t target) bool { return t.name == name })
-	if i < 0 || (isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name))) {
+	if i < 0 {
+		return nil
+	}
+	columnWins := isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name))
+	if columnWins {
 		return nil
 	}
 	return s.targets[i].value

@@ -57,8 +57,11 @@ func (b *binder) refuseLackingMember(e *parser.Call) error {
 // memberTypeCalled returns the type of an extension if the call e stands for a cast to it, as ltree('a.b') does.
 func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T {
 	member, ok := types.MemberType(e.Names[len(e.Names)-1])
-	if !ok || len(values) != 1 || e.BuiltIn || b.stored != nil || e.Variadic || e.ArgumentNames != nil ||
-		(!isUnknown(values[0]) && values[0].Type().Category != 'S') {
+	isPlainCall := len(values) == 1 && !e.Variadic && e.ArgumentNames == nil
+	if !ok || !isPlainCall || e.BuiltIn || b.stored != nil {
+		return nil
+	}
+	if !isUnknown(values[0]) && values[0].Type().Category != 'S' {
 		return nil
 	}
 	if t, err := b.typeName(&parser.TypeName{Position: e.Position, Names: e.Names}); err == nil && t == member {

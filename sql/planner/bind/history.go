@@ -285,8 +285,11 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 // entries of the index may then differ from the expression's values.
 func (b *binder) isOutdated(t *catalog.Table, expression catalog.StoredSQL) bool {
 	return t.Past != nil && slices.ContainsFunc(b.expand(expression).references, func(r catalog.Reference) bool {
-		return (r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element))) ||
-			(r.Catalog != catalog.PgClass && r.ID >= catalog.FirstUserID && t.Past.HasRedefinedCode())
+		if r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element)) {
+			return true
+		}
+		mayUseCode := r.Catalog != catalog.PgClass && r.ID >= catalog.FirstUserID
+		return mayUseCode && t.Past.HasRedefinedCode()
 	})
 }
 

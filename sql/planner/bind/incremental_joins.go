@@ -139,7 +139,8 @@ func (v *incrementalQuery) columnOf(source int, operand plan.Scalar) catalog.Col
 	case *plan.Cast:
 		from, to := s.Input.Type(), s.Type() // A stored query spells out its implicit casts.
 		widens := to.OID == types.Int8OID || to.OID == types.NumericOID || to.OID == types.Float8OID
-		if to.Typmod == -1 && ((plan.IsText(from) && plan.IsText(to)) || (plan.IsInteger(from) && widens)) {
+		cannotFail := (plan.IsText(from) && plan.IsText(to)) || (plan.IsInteger(from) && widens)
+		if to.Typmod == -1 && cannotFail {
 			return v.columnOf(source, s.Input)
 		}
 	case *plan.Variable:

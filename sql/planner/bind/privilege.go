@@ -202,9 +202,12 @@ func (b *binder) checkHistoricalView(v *catalog.View, uses []*relationUse) error
 			continue
 		}
 		tables++
+		if borrowed || u.role == "" {
+			continue
+		}
 		t, isTable := u.relation.(*catalog.Table)
-		borrowed = borrowed || (u.role != "" && ((isTable && user.SubjectToRowSecurity(t)) ||
-			user.RequireColumns(u.relation, catalog.MaySelect, u.selected) != nil))
+		hidesRows := isTable && user.SubjectToRowSecurity(t)
+		borrowed = hidesRows || user.RequireColumns(u.relation, catalog.MaySelect, u.selected) != nil
 	}
 	if borrowed && tables > 1 {
 		return catalog.Denied(v).

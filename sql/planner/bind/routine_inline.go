@@ -46,8 +46,11 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 		b.history.routine = bound.RoutineName
 	}
 	// A function reads present rows, so it must not become part of a view of an earlier time.
-	if b.asWritten || b.keepsForm || b.trace != nil || b.history.past != nil || bound.Return.OID == types.VoidOID ||
-		(bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0) {
+	if b.asWritten || b.keepsForm || b.trace != nil || b.history.past != nil {
+		return nil, nil, nil
+	}
+	hasUnknownFields := bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0
+	if bound.Return.OID == types.VoidOID || hasUnknownFields {
 		return nil, nil, nil
 	}
 	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, bound.OID)

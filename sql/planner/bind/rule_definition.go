@@ -32,7 +32,8 @@ func (b *binder) placeholderRows(t *catalog.Table, owner *scope, hasOld, hasNew 
 }
 
 // DefineRule validates the condition and the actions of s, and sets their stored forms in rule, whose Event must be
-// set. t is the rule's table, or its view as a table.
+// set. t is the rule's table, or its view as a table. Besides the errors of binding, it returns 42P17 or 0A000 for a
+// rule of a form that PostgreSQL does not allow.
 func DefineRule(c *Context, t *catalog.Table, s *parser.CreateRule, rule *catalog.Rule) (err error) {
 	if s.Where != nil {
 		if rule.Condition, err = defineRuleStatement(c, t, s, rule.Event, nil); err != nil {

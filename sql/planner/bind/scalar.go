@@ -479,7 +479,9 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 		return &plan.Cast{Input: r, Cast: cast}, nil
 	}
 	// The result has neither the domain nor the modifier of the operand.
-	if from := r.Type(); t.Domain == 0 && (from.Domain != 0 || (from.OID == t.OID && from.Typmod != t.Typmod)) {
+	from := r.Type()
+	changesModifier := from.OID == t.OID && from.Typmod != t.Typmod
+	if t.Domain == 0 && (from.Domain != 0 || changesModifier) {
 		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
 		r = &plan.Cast{Input: r, Cast: cast}
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 // TriggerCondition binds the WHEN condition of a trigger of t. In the result, a column of OLD has its catalog.ColumnID
-// as its ID, and a column of NEW has that ID plus len(t.Columns).
+// as its ID, and a column of NEW has that ID plus len(t.Columns). Besides the errors of binding, it returns 0A000 for a
+// subquery and 42P02 for a parameter.
 func TriggerCondition(c *Context, t *catalog.Table, condition parser.Expression) (plan.Scalar, error) {
 	return withBinder(c, func(b *binder) (plan.Scalar, error) {
 		b.asWritten = true

@@ -25,9 +25,12 @@ func (b *binder) definedCasts() []*catalog.Cast {
 	all, _ := catalog.DefinitionsNamed[*catalog.Cast](b.ctx, b.c.Resolver, catalog.Name{Object: catalog.CastName})
 	return slices.DeleteFunc(all, func(f *catalog.Cast) bool {
 		from, to := f.Source, f.Target
-		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 ||
-			(b.stored != nil && b.stored.implied == nil && !slices.ContainsFunc(b.stored.references,
-				func(r catalog.Reference) bool { return r.ID == f.ID }))
+		if cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 {
+			return true
+		}
+		onlyReferenced := b.stored != nil && b.stored.implied == nil
+		isThisCast := func(r catalog.Reference) bool { return r.ID == f.ID }
+		return onlyReferenced && !slices.ContainsFunc(b.stored.references, isThisCast)
 	})
 }
 

@@ -140,8 +140,9 @@ func (b *binder) namedWindow(s *scope, d *parser.Window, w *windowCall, seen map
 // windowDefinition sets the partitioning, order and frame of w from d and from the window that d refers to.
 func (b *binder) windowDefinition(s *scope, d *parser.Window, w *windowCall, seen map[string]bool) error {
 	// OVER name uses a named window unchanged, whereas OVER (name …) extends it.
-	if reference := d.Reference; reference != "" ||
-		(d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil) {
+	hasClauses := d.PartitionBy != nil || d.OrderBy != nil || d.Frame != nil
+	isBareName := d.Name != "" && len(seen) == 0 && !hasClauses
+	if reference := d.Reference; reference != "" || isBareName {
 		whole := reference == ""
 		if whole {
 			reference = d.Name

@@ -210,7 +210,8 @@ func (e *explainer) properties(x *explained) [][2]string {
 // BUFFERS, VERBOSE or DISTSQL, or if there was network traffic or a lock wait.
 func (e *explainer) reads(s *plan.ActualStats) [][2]string {
 	r := s.Reads
-	if r == nil || (r.NetworkBytes == 0 && r.LockWait == 0 && !e.o.DistSQL && !e.o.Buffers && !e.o.Verbose) {
+	requested := e.o.DistSQL || e.o.Buffers || e.o.Verbose
+	if r == nil || (!requested && r.NetworkBytes == 0 && r.LockWait == 0) {
 		return nil
 	}
 	var lines [][2]string

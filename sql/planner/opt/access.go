@@ -334,8 +334,10 @@ const fewRows = 1000
 // scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
 func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
 	s := &plan.Scan{Origin: scan.Origin, Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse}
-	s.ForOrder = len(r.order) > 0 && len(p.index.Columns) > 0 && (isExpression(scan.Table, p.index.Columns[0]) ||
-		plan.FindColumn(scan.Columns, p.index.Columns[0].Column) == r.order[0].ID)
+	if len(r.order) > 0 && len(p.index.Columns) > 0 {
+		first := p.index.Columns[0]
+		s.ForOrder = isExpression(scan.Table, first) || plan.FindColumn(scan.Columns, first.Column) == r.order[0].ID
+	}
 	var predicate plan.Scalar
 	if p.index.Predicate != 0 {
 		predicate = o.indexExpression(scan, p.index.Predicate)

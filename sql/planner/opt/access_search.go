@@ -351,8 +351,11 @@ func (o *optimizer) nearestBelow(n plan.Node, id plan.ColumnID, limit *plan.Limi
 
 // nearestScan is nearestRows for a scan of one table.
 func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *plan.Limit) plan.Node {
-	if !hasInvertedIndex(scan.Table) || scan.Index != &scan.Table.Primary || scan.Spans != nil ||
-		plan.IsVolatile(limit.Count) || (limit.Offset != nil && plan.IsVolatile(limit.Offset)) {
+	isFullScan := scan.Index == &scan.Table.Primary && scan.Spans == nil
+	if !hasInvertedIndex(scan.Table) || !isFullScan {
+		return scan
+	}
+	if plan.IsVolatile(limit.Count) || (limit.Offset != nil && plan.IsVolatile(limit.Offset)) {
 		return scan
 	}
 	// The search reads about as many rows as it takes to find enough that pass the filter.

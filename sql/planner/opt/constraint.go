@@ -68,8 +68,10 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 		if !ok || !own.Has(v.ID) {
 			return nil
 		}
-		if (plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1) ||
-			(plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size) {
+		if plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 {
+			return v
+		}
+		if plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
 			return v
 		}
 		if v.T.OID == x.Cast.To.OID && x.Cast.To.Typmod == -1 && v.T.CollatesLike(x.Cast.To) {
@@ -78,7 +80,7 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 		if v.T.OID == types.CidrOID && x.Cast.To.OID == types.InetOID {
 			return v
 		}
-		if (v.T.OID == types.OIDTypeOID && x.Cast.Relabel) || (x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID) {
+		if x.Cast.Relabel && (v.T.OID == types.OIDTypeOID || x.Cast.To.OID == types.OIDTypeOID) {
 			return v
 		}
 	}

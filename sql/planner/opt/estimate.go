@@ -50,8 +50,12 @@ func (o *optimizer) readStatistics() error {
 // time, which is often the reason for reading it, so later statistics must not make a full scan look cheap.
 func (o *optimizer) statisticsOf(t *catalog.Table) (*statistics.Table, error) {
 	s, err := o.options.Resolver.Statistics(o.Context(), t)
-	if err != nil || t.Past == nil || (s != nil && (s.Rows >= pastRows || (s.At != 0 && s.At <= t.Past.At.WallTime))) {
+	if err != nil || t.Past == nil {
 		return s, err
+	}
+	areOldEnough := s != nil && s.At != 0 && s.At <= t.Past.At.WallTime
+	if areOldEnough || (s != nil && s.Rows >= pastRows) {
+		return s, nil
 	}
 	return &statistics.Table{Rows: pastRows}, nil
 }

@@ -25,13 +25,14 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 		return hinted
 	}
 	bet, forced := limit.Input.Estimated(), o.options.Disabled&plan.UnhedgedLimits != 0
-	if (!forced && (bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows)) ||
-		!isRepeatable(limit) {
+	risksLittle := !forced && (bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows)
+	if risksLittle || !isRepeatable(limit) {
 		return limit
 	}
 	safe := o.best(g.inputs[0], allRowsAnyOrder)
 	cost := safe.Estimated().Cost
-	if (!forced && hedgeGain*cost > bet.Cost) || o.violations(safe) > o.violations(limit) || !o.Apply(plan.HedgeLimit) {
+	gainsLittle := !forced && hedgeGain*cost > bet.Cost
+	if gainsLittle || o.violations(safe) > o.violations(limit) || !o.Apply(plan.HedgeLimit) {
 		return limit
 	}
 	if !forced && cost <= 2*limit.Cost { // The bet would gain too little.

@@ -54,9 +54,12 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 	for _, c := range conditions {
 		if x, ok := c.(*plan.AnyAll); ok && !x.All && x.Operator.IsEquality() && o.usableValue(x.Array, own) {
 			v, element := indexedColumn(x.Left, own), x.Array.Type().Elem
-			if v != nil && v.ID == plan.FindColumn(scan.Columns, key.Columns[0].Column) && element != nil &&
-				(element.OID == v.T.OID || (plan.IsText(element) && plan.IsText(v.T)) ||
-					(plan.IsInteger(element) && plan.IsInteger(v.T) && element.Size <= v.T.Size)) {
+			if v == nil || element == nil || v.ID != plan.FindColumn(scan.Columns, key.Columns[0].Column) {
+				continue
+			}
+			areTexts := plan.IsText(element) && plan.IsText(v.T)
+			integerFits := plan.IsInteger(element) && plan.IsInteger(v.T) && element.Size <= v.T.Size
+			if element.OID == v.T.OID || areTexts || integerFits {
 				n.Pruning = append(n.Pruning, plan.KeySet{AnyOf: x.Array})
 			}
 		}

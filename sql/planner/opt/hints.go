@@ -208,8 +208,9 @@ func (o *optimizer) accessViolation(h *boundHint, a plan.Access) int {
 	case h == nil, o.lacksIndexes(h, a): // A hint that names indexes applies to the members that have them.
 		return 0
 	case h.Negated:
-		if (a.Method == h.Method && (a.Method != hint.SeqScan || a.Also == 0)) ||
-			(a.Method == hint.IndexOnlyScan && h.Method == hint.IndexScan) {
+		usesMethod := a.Method == h.Method && (a.Method != hint.SeqScan || a.Also == 0)
+		usesVariant := a.Method == hint.IndexOnlyScan && h.Method == hint.IndexScan
+		if usesMethod || usesVariant {
 			return violation
 		}
 		return 0

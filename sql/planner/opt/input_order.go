@@ -82,7 +82,11 @@ func isJoinInPostgres(c plan.Scalar) bool {
 		c = not.Argument
 	}
 	sub, ok := c.(*plan.Subquery)
-	return ok && !sub.Nested && (sub.Kind == plan.Exists || (sub.Kind == plan.Any && !negated && len(sub.Outer) == 0))
+	if !ok || sub.Nested {
+		return false
+	}
+	isUncorrelatedIn := sub.Kind == plan.Any && !negated && len(sub.Outer) == 0
+	return sub.Kind == plan.Exists || isUncorrelatedIn
 }
 
 // isPlainJoinInput reports whether a lateral subquery only filters, projects and joins. PostgreSQL too turns such a

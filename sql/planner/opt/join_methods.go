@@ -19,8 +19,8 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 			o.addLookupJoins(c, g, p.swapped())
 			o.addVirtualLookupJoin(c, g, p.swapped())
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
-			if _, isUnion := unprojected(p.left.node).(*plan.SetOperation); isUnion || isScan(p.left.node) ||
-				(p.left.node != nil && readsVirtual(p.left.node)) {
+			_, isUnion := unprojected(p.left.node).(*plan.SetOperation)
+			if isUnion || isScan(p.left.node) || (p.left.node != nil && readsVirtual(p.left.node)) {
 				o.addParameterizedJoin(c, g, p.swapped())
 			}
 		case plan.Left:
@@ -284,8 +284,8 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	inputs := []plan.Node{o.best(p.left, required{fraction: c.fraction})}
 	// With a LIMIT, a left input in the required order lets the join stop early. How early is only an estimate, so
 	// the plan is considered only if the right input stays cheap when the estimate is wrong.
-	if len(c.order) > 0 && c.fraction < 1 && p.left.hasKeys(c.order) &&
-		(searches || isScan(unprojected(p.right.node)) || p.right.node == nil) {
+	mayStopEarly := len(c.order) > 0 && c.fraction < 1 && p.left.hasKeys(c.order)
+	if mayStopEarly && (searches || isScan(unprojected(p.right.node)) || p.right.node == nil) {
 		inputs = append(inputs, o.best(p.left, c.required))
 	}
 	for _, left := range slices.Compact(inputs) {

@@ -17,8 +17,9 @@ const maxParameterizedRows = 32
 //	left ⋈ group(table)   →   WITH outer_rows AS left: outer_rows ⋈ group(table ⋉ outer_rows)
 func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, left plan.Node) {
 	l := left.Estimated()
-	if _, plain := p.right.node.(*plan.Scan); plain || p.kind == plan.Right ||
-		((c.fraction < 1 || l.Rows <= maxParameterizedRows) && !o.wantsReduction()) {
+	_, plain := p.right.node.(*plan.Scan)
+	needsFewRows := c.fraction < 1 || l.Rows <= maxParameterizedRows
+	if plain || p.kind == plan.Right || (needsFewRows && !o.wantsReduction()) {
 		return
 	}
 	outer := &plan.CTE{Name: "outer_rows", Columns: plan.UniqueIDs(left.Output()), OuterRows: true}

@@ -79,12 +79,12 @@ func (o *optimizer) leaveUnreadIn(w rowChange, indexes []*catalog.Index, used pl
 	var unread []catalog.ColumnID
 	for _, c := range *w.old {
 		final := plan.FindColumn(*w.new, c.Column)
-		isKept := w.event == catalog.OnDelete || (plan.FindColumn(assigned, c.Column) == c.ID &&
-			(final == c.ID || (triggers != nil && !used.Has(final) &&
-				plan.FindColumn(triggers.Result, c.Column) == final)))
+		isUnassigned := plan.FindColumn(assigned, c.Column) == c.ID
+		passesTriggers := triggers != nil && !used.Has(final) && plan.FindColumn(triggers.Result, c.Column) == final
+		isKept := w.event == catalog.OnDelete || (isUnassigned && (final == c.ID || passesTriggers))
 		// The members of a hierarchy supply the columns that the statement uses afterwards.
-		if isKept && plan.MayLeaveUnread(t, c.Column, indexes) && !slices.Contains(*w.unread, c.Column) &&
-			(t.Hierarchy == nil || !used.Has(c.ID)) {
+		isSupplied := t.Hierarchy != nil && used.Has(c.ID)
+		if isKept && !isSupplied && plan.MayLeaveUnread(t, c.Column, indexes) && !slices.Contains(*w.unread, c.Column) {
 			unread = append(unread, c.Column)
 		}
 	}

@@ -17,8 +17,8 @@ func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Nod
 	in := o.best(g.inputs[0], wanted)
 	t := x.Tables[0]
 	// FOR KEY SHARE must compare both versions of a row to tell whether it needs a recheck.
-	if len(x.Tables) > 1 || t.Strength != 0 || (x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare) ||
-		(x.Implicit && scansWholeTable(in)) {
+	comparesVersions := x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare
+	if len(x.Tables) > 1 || t.Strength != 0 || comparesVersions || (x.Implicit && scansWholeTable(in)) {
 		return lockAbove(x, in)
 	}
 	locked, ok := lockScan(in, t)
@@ -112,9 +112,9 @@ func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	switch x := n.(type) {
 	case *plan.Scan:
 		// Row locks are held on the keys of the primary index.
+		readsRows := x.Table == t.Table && x.Index == &x.Table.Primary && readsAny(x, t.Keys)
 		// A scan of several shards reads ahead in each, and would lock rows that it does not return.
-		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) &&
-			(x.Index.Shards == 0 || equalPrefix(x.Spans) > 0) {
+		if readsRows && len(x.Filter) == 0 && (x.Index.Shards == 0 || equalPrefix(x.Spans) > 0) {
 			c := *x
 			c.Lock = t.Lock
 			return &c, true

@@ -106,10 +106,15 @@ func impliedConditionOn(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 func (o *optimizer) expandColumnList(c plan.Scalar) plan.Scalar {
 	in, ok := c.(*plan.InList)
 	isColumn := func(s plan.Scalar) bool { return comparedColumn(plan.StripTextCast(s)) != 0 }
-	if !ok || in.Negated || len(in.Items) < 2 || len(in.Items) > maxArms ||
-		slices.ContainsFunc(in.Items, func(s plan.Scalar) bool { return !isColumn(s) }) ||
-		(!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left))) ||
-		!o.Apply(plan.ExpandColumnList) {
+	if !ok || in.Negated || len(in.Items) < 2 || len(in.Items) > maxArms {
+		return c
+	}
+	if slices.ContainsFunc(in.Items, func(s plan.Scalar) bool { return !isColumn(s) }) {
+		return c
+	}
+	isRepeatable := isColumn(in.Left) ||
+		(plan.IsConstant(in.Left) && !plan.HasSubquery(in.Left) && !plan.IsVolatile(in.Left))
+	if !isRepeatable || !o.Apply(plan.ExpandColumnList) {
 		return c
 	}
 	or := &plan.Or{}

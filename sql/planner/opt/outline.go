@@ -94,8 +94,8 @@ func (o *optimizer) commonAccess(accesses []plan.Access) (method hint.Method, in
 	first := accesses[0]
 	root := o.Relations[first.Relation-1].Table
 	usesOwn := func(a plan.Access) bool { return a.Method != hint.SeqScan && o.parentIndex(a, a.Indexes[0]) == nil }
-	if root.Hierarchy != nil &&
-		(first.Method != hint.SeqScan || (root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwn))) {
+	sharesIndexes := func() bool { return root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwn) }
+	if root.Hierarchy != nil && (first.Method != hint.SeqScan || sharesIndexes()) {
 		accesses = slices.DeleteFunc(accesses, func(a plan.Access) bool { return a.Method != first.Method })
 	}
 	common := first.Method | first.Also

@@ -68,8 +68,8 @@ func (o *optimizer) dependsOnValues(c plan.Scalar) bool {
 				})
 		})
 	}
-	if ((isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty()) || choosesByParameter(c)) &&
-		anyIndex(isKey) {
+	hasFixedPattern := isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty()
+	if (hasFixedPattern || choosesByParameter(c)) && anyIndex(isKey) {
 		return true
 	}
 	return anyIndex(func(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {

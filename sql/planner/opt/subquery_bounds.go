@@ -68,8 +68,11 @@ func (o *optimizer) hoistSubqueries(value plan.Scalar, items []plan.Item, onlyUn
 		case *plan.Case:
 			return s // The subquery may not be reached.
 		case *plan.Subquery:
-			if x.Kind != plan.One || len(x.Outer) > 0 ||
-				(onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{})) || !o.Apply(plan.HoistBounds) {
+			if x.Kind != plan.One || len(x.Outer) > 0 {
+				return s
+			}
+			mayHaveMoreRows := onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{})
+			if mayHaveMoreRows || !o.Apply(plan.HoistBounds) {
 				return s
 			}
 			item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}

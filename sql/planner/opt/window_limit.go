@@ -34,8 +34,8 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 				return n
 			}
 		case *plan.Window:
-			if len(y.PartitionBy) > 0 || len(y.OrderBy) == 0 || (sort != nil && !o.hasWindowOrder(sort, y)) ||
-				slices.ContainsFunc(y.Functions, looksAhead) || !o.Apply(plan.LimitWindow) {
+			hasOneOrder := len(y.PartitionBy) == 0 && len(y.OrderBy) > 0 && (sort == nil || o.hasWindowOrder(sort, y))
+			if !hasOneOrder || slices.ContainsFunc(y.Functions, looksAhead) || !o.Apply(plan.LimitWindow) {
 				return n
 			}
 			w := *y
@@ -55,10 +55,13 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 // hasWindowOrder reports whether a Sort above a Window has its order. Each may compute the keys for itself.
 func (o *optimizer) hasWindowOrder(sort *plan.Sort, w *plan.Window) bool {
 	return slices.EqualFunc(sort.Keys, w.OrderBy, func(a, b plan.OrderKey) bool {
+		if a == b {
+			return true
+		}
 		value := o.projectedValue(sort.Input, a.ID)
-		return a == b || (a.Descending == b.Descending && a.NullsFirst == b.NullsFirst && !plan.IsVolatile(value) &&
-			o.TypeOf(a.ID).Collation == o.TypeOf(b.ID).Collation &&
-			plan.EqualScalars(value, o.projectedValue(w.Input, b.ID)))
+		sortsAlike := a.Descending == b.Descending && a.NullsFirst == b.NullsFirst &&
+			o.TypeOf(a.ID).Collation == o.TypeOf(b.ID).Collation
+		return sortsAlike && !plan.IsVolatile(value) && plan.EqualScalars(value, o.projectedValue(w.Input, b.ID))
 	})
 }
 

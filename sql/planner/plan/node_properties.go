@@ -152,10 +152,11 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 		}
 		return b.Determines(x.Input, below, id)
 	case *Join:
-		return (b.Determines(x.Left, columns, id) &&
-			((x.Kind != Right && x.Kind != Full) || hasNonNullColumn(x.Left, columns))) ||
-			(!x.Lateral && b.Determines(x.Right, columns, id) &&
-				((x.Kind != Left && x.Kind != Full) || hasNonNullColumn(x.Right, columns)))
+		holdsIn := func(side Node, nullExtended bool) bool {
+			return b.Determines(side, columns, id) && (!nullExtended || hasNonNullColumn(side, columns))
+		}
+		extendsLeft, extendsRight := x.Kind == Right || x.Kind == Full, x.Kind == Left || x.Kind == Full
+		return holdsIn(x.Left, extendsLeft) || (!x.Lateral && holdsIn(x.Right, extendsRight))
 	case *Filter, *Sort, *Limit, *LockRows, *JoinGroup:
 		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return b.Determines(in, columns, id) })
 	}

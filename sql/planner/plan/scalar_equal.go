@@ -113,9 +113,14 @@ func SameFunction(a, b *types.Bound) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return (a.Overload == b.Overload || (a.OID == b.OID && (a.Routine != nil || a.OID.IsOfExtension()))) &&
-		a.Quantifier == b.Quantifier && a.VariadicArray == b.VariadicArray && a.Collected == b.Collected &&
-		slices.Equal(a.Order, b.Order) && a.Return.Equal(b.Return)
+	if a.Overload != b.Overload {
+		isIdentifiedByOID := a.Routine != nil || a.OID.IsOfExtension()
+		if !isIdentifiedByOID || a.OID != b.OID {
+			return false
+		}
+	}
+	sameForm := a.Quantifier == b.Quantifier && a.VariadicArray == b.VariadicArray && a.Collected == b.Collected
+	return sameForm && slices.Equal(a.Order, b.Order) && a.Return.Equal(b.Return)
 }
 
 func equalCase(x *Case, b Scalar) bool {

@@ -284,8 +284,10 @@ func RowEqualities(e *Subquery) (left, right []Scalar) {
 			return nil, nil
 		}
 		l, r := call.Arguments[0].Type(), call.Arguments[1].Type()
-		if !(IsInteger(l) && IsInteger(r)) && (l.OID != r.OID || l.Collation != r.Collation ||
-			l.Family == types.TupleFamily || l.Family == types.ArrayFamily) {
+		areIntegers := IsInteger(l) && IsInteger(r)
+		sameType := l.OID == r.OID && l.Collation == r.Collation
+		isContainer := l.Family == types.TupleFamily || l.Family == types.ArrayFamily
+		if !areIntegers && (!sameType || isContainer) {
 			return nil, nil
 		}
 		left, right = append(left, call.Arguments[0]), append(right, call.Arguments[1])

@@ -40,7 +40,10 @@ func (r renaming) same(a, b reflect.Value) bool {
 	}
 	switch a.Kind() {
 	case reflect.Interface:
-		return (a.IsNil() && b.IsNil()) || (!a.IsNil() && !b.IsNil() && r.same(a.Elem(), b.Elem()))
+		if a.IsNil() || b.IsNil() {
+			return a.IsNil() == b.IsNil()
+		}
+		return r.same(a.Elem(), b.Elem())
 	case reflect.Pointer:
 		return r.samePointer(a, b)
 	case reflect.Slice:

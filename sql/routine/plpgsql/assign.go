@@ -326,7 +326,8 @@ const maxArrayInPlace = 1 << 24
 func (f *frame) assignInPlace(s *slot, index int64, value types.Datum) (bool, error) {
 	a := s.value.Array()
 	at, length := index-int64(a.Bounds[0]), int64(len(a.Elems))
-	if at < 0 || at > length || (at == length && (length >= maxArrayInPlace || index >= maxArrayInPlace)) {
+	growsTooLarge := at == length && max(length, index) >= maxArrayInPlace
+	if at < 0 || at > length || growsTooLarge {
 		return false, nil
 	}
 	growth := value.Size() + types.DatumBytes

@@ -109,8 +109,8 @@ func (c *compiler) sqlStatement() statement {
 	var text strings.Builder
 	copied := first.Start
 	// The body of CREATE FUNCTION … BEGIN ATOMIC and the actions of CREATE RULE contain semicolons.
-	definesRoutine := first.is("create") && (c.peekAt(1).is("function", "procedure") ||
-		(c.peekAt(1).is("or") && c.peekAt(3).is("function", "procedure")))
+	isRoutineAt := func(n int) bool { return c.peekAt(n).is("function", "procedure") }
+	definesRoutine := first.is("create") && (isRoutineAt(1) || (c.peekAt(1).is("or") && isRoutineAt(3)))
 	for parentheses, blocks := 0, 0; parentheses > 0 || blocks > 0 || !c.peek().is(";"); {
 		previous := c.tokens[c.next-1]
 		if t, _ := c.peekTarget(); t != nil && c.routine.printStrictParams && !previous.is(".") {

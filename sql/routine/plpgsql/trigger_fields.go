@@ -24,7 +24,8 @@ func TriggerFields(body string) (names []string, ok bool) {
 		t, second, third := tokens[i], tokens[i+1], tokens[i+2]
 		switch {
 		case t.Kind == postgres.Word && t.Text == "return":
-			if third.Text != ";" || (!isRow(second) && (second.Kind != postgres.Word || second.Text != "null")) {
+			returnsNull := second.Kind == postgres.Word && second.Text == "null"
+			if third.Text != ";" || (!isRow(second) && !returnsNull) {
 				return nil, false
 			}
 			i++

@@ -26,7 +26,7 @@ var namedByRegType = map[string]struct {
 	"pg_ts_dict":   {"text search dictionary", types.Regdictionary},
 }
 
-// DescribeObject implements types.ObjectFunctions.
+// DescribeObject implements types.ObjectFunctions. The error is 22023 if class is not a system catalog.
 func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID, column int32) (string, bool, error) {
 	x := in.session.Catalog()
 	system, err := x.Unlocked().RelationByID(ctx, catalog.ID(class))

@@ -27,7 +27,7 @@ var identifiedTypes = map[catalog.Catalog]string{
 	catalog.PgOpfamily: "operator family",
 }
 
-// IdentifyObject implements types.ObjectFunctions.
+// IdentifyObject implements types.ObjectFunctions. The error is 0A000 for a kind of object that it cannot identify.
 func (in *Inspector) IdentifyObject(ctx context.Context, class, object types.OID, column int32) ([4]string, error) {
 	a := pgcatalog.Address{Class: catalog.Catalog(class), ID: catalog.ID(object), Column: int(column)}
 	kind := identifiedTypes[a.Class]

@@ -65,7 +65,8 @@ func keyColumnProperties(t *catalog.Table, ix *catalog.Index, position int) map[
 	}
 }
 
-// CheckIndexMaintenance implements types.ObjectFunctions.
+// CheckIndexMaintenance implements types.ObjectFunctions. The error is 42P01 if the relation does not exist, 42809 if
+// it is not an index of the method, and 42501 if the user does not own it.
 func (in *Inspector) CheckIndexMaintenance(ctx context.Context, index types.OID, method string) error {
 	f, ok, err := in.object(ctx, index)
 	switch {

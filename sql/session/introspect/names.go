@@ -12,7 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ObjectByName implements the input functions of regclass, regtype, regnamespace and regrole.
+// ObjectByName implements the input functions of regclass, regtype, regnamespace and regrole. The error is 42602 for a
+// malformed name, and 42601 for a relation's name with too many parts.
 func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string) (types.OID, bool, error) {
 	x := in.session.Catalog()
 	if n, err := strconv.ParseUint(strings.TrimSpace(name), 10, 32); err == nil {
@@ -263,8 +264,10 @@ func (in *Inspector) visible(ctx context.Context, f classObject) (bool, error) {
 func (in *Inspector) ObjectVisible(
 	ctx context.Context, system string, object types.OID,
 ) (visible, exists bool, err error) {
-	if _, isType := types.ByOID(object); object.IsOfExtension() && ((isType && system == "pg_type") ||
-		(types.MemberByOID(object) != nil && (system == "pg_proc" || system == "pg_operator"))) {
+	_, isType := types.ByOID(object)
+	isOfRoutines := system == "pg_proc" || system == "pg_operator"
+	isKnown := (isType && system == "pg_type") || (isOfRoutines && types.MemberByOID(object) != nil)
+	if object.IsOfExtension() && isKnown {
 		return catalog.IsMemberVisible(ctx, in.session.Catalog(), object), true, nil
 	}
 	switch system {
@@ -287,8 +290,8 @@ func (in *Inspector) ObjectVisible(
 	case "pg_proc", "pg_operator", "pg_collation", "pg_ts_config", "pg_ts_dict":
 		_, isFunction := types.FunctionByOID(object)
 		_, isOperator := types.OperatorByOID(object)
-		if (isFunction && system == "pg_proc") || (isOperator && system == "pg_operator") ||
-			(system != "pg_proc" && system != "pg_operator" && object < types.OID(catalog.FirstUserID)) {
+		isBuiltInRoutine := (isFunction && system == "pg_proc") || (isOperator && system == "pg_operator")
+		if isBuiltInRoutine || (!isOfRoutines && object < types.OID(catalog.FirstUserID)) {
 			return true, true, nil
 		}
 		f, err := in.userDefinition(ctx, object)

@@ -104,7 +104,8 @@ func (in *Inspector) PartitionTreeNode(ctx context.Context, oid types.OID) (*typ
 	return n, nil
 }
 
-// PartitionHash implements types.ObjectFunctions.
+// PartitionHash implements types.ObjectFunctions. The error is 42P01 if the table does not exist, and 22023 if the
+// arguments do not fit it.
 func (in *Inspector) PartitionHash(
 	ctx *types.Context, oid types.OID, valueTypes []*types.T, values []types.Datum,
 ) (uint64, error) {

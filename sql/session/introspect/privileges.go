@@ -9,7 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// HasPrivilege implements has_table_privilege, the related functions, and pg_has_role.
+// HasPrivilege implements has_table_privilege, the related functions, and pg_has_role. The error is 42809 if the
+// function is for sequences and the relation is not one.
 func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) (has, exists bool, err error) {
 	x := in.session.Catalog()
 	var object catalog.Descriptor

@@ -107,7 +107,7 @@ func attributesOf(r catalog.Relation) (columns []*catalog.Column) {
 	return columns
 }
 
-// SerialSequence implements pg_get_serial_sequence.
+// SerialSequence implements pg_get_serial_sequence. The error is 42P01 or 42703 if the table or column is missing.
 func (in *Inspector) SerialSequence(ctx context.Context, table, column string) (string, bool, error) {
 	oid, ok, err := in.ObjectByName(ctx, types.Regclass, table)
 	if err != nil {
