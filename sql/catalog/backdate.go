@@ -72,7 +72,8 @@ func (x *Transaction) CompleteWindow(ctx context.Context, w *txn.Window) (bool, 
 		}
 		// The constraints of a domain have been checked against the newest rows only, and x may have copied older ones.
 		domain, isType := d.(*Type)
-		if isType && (x.hasNewerTypes(d, w.From) || (!x.Created(id) && len(domain.Checks) > 0)) {
+		isCheckedDomain := isType && !x.Created(id) && len(domain.Checks) > 0
+		if isType && (x.hasNewerTypes(d, w.From) || isCheckedDomain) {
 			return false, nil
 		}
 	}
@@ -113,7 +114,8 @@ func (x *Transaction) replacesRows(old, t *Table) bool {
 		return t.Primary.ID > 1 // It has been loaded or rewritten.
 	}
 	named := x.named(nameKey{old.Schema, relationNames, old.Name})
-	return old.Primary.ID != t.Primary.ID || !slices.Equal(old.Parents, t.Parents) || (named != 0 && named != t.ID) ||
+	nameIsReused := named != 0 && named != t.ID
+	return old.Primary.ID != t.Primary.ID || !slices.Equal(old.Parents, t.Parents) || nameIsReused ||
 		slices.ContainsFunc(old.VisibleColumns(), t.reusesNameOf)
 }
 

@@ -136,7 +136,11 @@ func equalLists[T any](a, b []T) bool {
 // needsSuperuser reports whether d is a routine that its owner could not have defined.
 func needsSuperuser(d Descriptor) bool {
 	f, ok := d.(*Function)
-	return ok && f.Aggregate == nil && (f.Leakproof || (f.Language != LanguageSQL && f.Language != LanguagePLpgSQL))
+	if !ok || f.Aggregate != nil {
+		return false
+	}
+	isTrusted := f.Language == LanguageSQL || f.Language == LanguagePLpgSQL
+	return f.Leakproof || !isTrusted
 }
 
 // lendsRights reports whether using an object can do something with the privileges of its owner, depending on rows.

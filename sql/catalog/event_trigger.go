@@ -43,7 +43,8 @@ const (
 // if session_replication_role is replica.
 func (d *Database) TriggersOf(event, tag string, replica bool) (found []EventTrigger) {
 	for _, g := range d.EventTriggers {
-		if g.Event == event && g.Firing.Fires(replica) && (len(g.Tags) == 0 || slices.Contains(g.Tags, tag)) {
+		matchesTag := len(g.Tags) == 0 || slices.Contains(g.Tags, tag)
+		if g.Event == event && g.Firing.Fires(replica) && matchesTag {
 			found = append(found, g)
 		}
 	}

@@ -60,7 +60,8 @@ func RecordInitialGrants(d, old Descriptor) {
 		h.Initial = slices.DeleteFunc(h.Initial, func(g InitialGrants) bool { return g.Column == column })
 		h.Initial = append(h.Initial, InitialGrants{column, slices.Clone(acl)})
 	}
-	if h.Granted && (old == nil || !old.Head().Granted || !slices.Equal(old.Head().Grants, h.Grants)) {
+	hadSameGrants := old != nil && old.Head().Granted && slices.Equal(old.Head().Grants, h.Grants)
+	if h.Granted && !hadSameGrants {
 		record(0, h.Grants)
 	}
 	for _, c := range RelationColumns(d) {
@@ -230,10 +231,11 @@ func IsMemberVisible(ctx context.Context, r Resolver, member types.OID) bool {
 	}
 	position, visible, _ := ExtensionPosition(ctx, r, member.Extension(), "")
 	o := types.MemberByOID(member)
-	return visible && (position < 0 || o == nil || o.IsOperator() ||
-		!slices.ContainsFunc(types.Functions(o.Name), func(own *types.Overload) bool {
-			return slices.Equal(own.Args, o.Args)
-		}))
+	if !visible || position < 0 || o == nil || o.IsOperator() {
+		return visible
+	}
+	hides := func(own *types.Overload) bool { return slices.Equal(own.Args, o.Args) }
+	return !slices.ContainsFunc(types.Functions(o.Name), hides)
 }
 
 // ExtensionQualifier returns the schema and dot that must precede the name of a built-in type, function or operator

@@ -243,11 +243,12 @@ func (m *Manager) ContinueFrom(
 			return false, err
 		}
 		value := present.Base + at.counter
-		if q.isExhaustedBy(furthest, value) && !(steady && bytes.Equal(past.Key(), present.Key())) {
+		onlyAdvanced := steady && bytes.Equal(past.Key(), present.Key())
+		if q.isExhaustedBy(furthest, value) && !onlyAdvanced {
 			q.RestartAt(furthest + q.Increment)
 			return true, nil
 		}
-		isAhead := q.Cycle || (steady && bytes.Equal(past.Key(), present.Key())) || !q.isBeyond(furthest, value)
+		isAhead := q.Cycle || onlyAdvanced || !q.isBeyond(furthest, value)
 		if isAhead && q.Increment == present.Increment && q.Min == present.Min && q.Max == present.Max {
 			return false, nil
 		}
@@ -291,7 +292,8 @@ func (m *Manager) furthestValue(
 		if q.isBeyond(value, furthest) && !isMistake {
 			furthest = value
 		}
-		if isMistake || q.isBeyond(initial, value) || (!first && q.isBeyond(value, newer)) {
+		wasSetBack := !first && q.isBeyond(value, newer)
+		if isMistake || q.isBeyond(initial, value) || wasSetBack {
 			steady = false
 		}
 		newer, first = value, false

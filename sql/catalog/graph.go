@@ -97,7 +97,13 @@ func (g *Graph) Holder(a Address) Descriptor {
 // Exists reports whether an object exists.
 func (g *Graph) Exists(a Address) bool {
 	holder := g.Holder(a)
-	return a.Catalog == PgLanguage || (holder != nil && (!a.IsColumn() || ColumnOf(holder, a.Column) != nil))
+	switch {
+	case a.Catalog == PgLanguage:
+		return true
+	case holder == nil:
+		return false
+	}
+	return !a.IsColumn() || ColumnOf(holder, a.Column) != nil
 }
 
 // ColumnOf returns a column of a table, a view or a composite type, or nil if there is none.
@@ -244,10 +250,10 @@ func (x *Transaction) checkReliances(g *Graph, reliances []reliance) error {
 	// The reliances are in the order of their schemas, and usually no other transaction has changed the oldest.
 	oldest, latest := reliances[0].schema, g.schema
 	isCurrent := oldest != nil && x.hasOnlyFenced(oldest, latest)
+	isUnchanged := func(s *snapshot) bool { return s.epoch == latest.epoch || (isCurrent && s.epoch >= oldest.epoch) }
 	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
 	for _, r := range reliances {
-		if (r.schema != nil && (r.schema.epoch == latest.epoch || (isCurrent && r.schema.epoch >= oldest.epoch))) ||
-			checked[r.stored] {
+		if (r.schema != nil && isUnchanged(r.schema)) || checked[r.stored] {
 			continue
 		}
 		if r.stored != 0 {
@@ -398,8 +404,10 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 		}
 		was, needsNames := g.earlier(now, older), isTable && table.OfType == oid
 		same := slices.EqualFunc(columnsOf(was), columnsOf(now), func(a, b Column) bool {
-			return a.Dropped == b.Dropped &&
-				(a.Dropped || (a.StoredType == b.StoredType && (!needsNames || a.Name == b.Name)))
+			if a.Dropped || b.Dropped {
+				return a.Dropped == b.Dropped
+			}
+			return a.StoredType == b.StoredType && (!needsNames || a.Name == b.Name)
 		})
 		// The constraints of a domain matter where rows may have been written.
 		if t, ok := now.(*Type); ok && (isTable || user.Kind() == TypeKind) {

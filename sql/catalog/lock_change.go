@@ -157,10 +157,13 @@ func (x *Transaction) canKeepSnapshot(ctx context.Context, ids []ID) (bool, erro
 			return false, nil
 		}
 		seen, err := x.atSnapshot(ctx, t)
-		if err != nil || seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot() ||
-			(seen.Incremental != nil && seen.Incremental.AfterSnapshot) ||
-			!slices.EqualFunc(seen.Columns, t.Columns, sameNulls) {
+		if err != nil {
 			return false, err
+		}
+		isRefreshed := seen.Incremental != nil && seen.Incremental.AfterSnapshot
+		hasNewerData := seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot() || isRefreshed
+		if hasNewerData || !slices.EqualFunc(seen.Columns, t.Columns, sameNulls) {
+			return false, nil
 		}
 	}
 	return true, nil

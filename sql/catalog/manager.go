@@ -385,7 +385,8 @@ func (m *Manager) poll() {
 		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
 		released := behind && idle > idlePolls && m.release(m.ctx)
-		if err == nil && !released && (behind || (idle <= idlePolls && left < m.config.LeaseDuration*3/4)) {
+		isDue := idle <= idlePolls && left < m.config.LeaseDuration*3/4
+		if err == nil && !released && (behind || isDue) {
 			published = using
 			err = m.renew(m.ctx, true)
 		}

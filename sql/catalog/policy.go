@@ -59,7 +59,10 @@ func (t *Table) PolicyNamed(name string) *Policy {
 // SubjectToRowSecurity reports whether row-level security limits the rows of a table that the role may use.
 func (r *Rights) SubjectToRowSecurity(t *Table) bool {
 	t = r.currentTable(t)
-	return t.RowSecurity && !r.Superuser() && !r.attributes().BypassRLS && (t.ForceRowSecurity || !r.Owns(t))
+	if !t.RowSecurity || r.Superuser() || r.attributes().BypassRLS {
+		return false
+	}
+	return t.ForceRowSecurity || !r.Owns(t)
 }
 
 // Policies returns the policies of a table that apply to the role.

@@ -146,7 +146,8 @@ func (p *Published) PublishedColumns() (ids []ColumnID) {
 func (p *Publication) Tables(relations []Relation, get Getter) (all []Published) {
 	for _, t := range Only[*Table](relations) {
 		// With ViaRoot, a partition is listed as its ancestor. Otherwise only tables that store rows are listed.
-		if how, ok := p.Publishes(t, get); ok && how.Level == 0 && (p.ViaRoot || !t.IsPartitioned()) {
+		mayBeListed := p.ViaRoot || !t.IsPartitioned()
+		if how, ok := p.Publishes(t, get); ok && how.Level == 0 && mayBeListed {
 			all = append(all, how)
 		}
 	}
@@ -169,8 +170,9 @@ const (
 // ReplicaIndex returns the index whose key identifies a row to a subscriber, or nil if there is none.
 func (t *Table) ReplicaIndex() *Index {
 	for _, ix := range t.Keys() {
-		if (t.ReplicaIdentity == 0 && ix.Primary && !ix.Deferrable) ||
-			(t.ReplicaIdentity == IdentityIndex && ix.ReplicaIdentity) {
+		isDefault := t.ReplicaIdentity == 0 && ix.Primary && !ix.Deferrable
+		isChosen := t.ReplicaIdentity == IdentityIndex && ix.ReplicaIdentity
+		if isDefault || isChosen {
 			return ix
 		}
 	}
@@ -234,7 +236,11 @@ func CheckReplicaIdentity(ctx context.Context, r Resolver, t *Table, event Trigg
 	get, identity := GetterOf(ctx, r, &err), t.ReplicaColumns()
 	for i := range database.Publications {
 		p := &database.Publications[i]
-		if (event == OnDelete && !p.Delete) || (event != OnDelete && !p.Update) {
+		publishesEvent := p.Update
+		if event == OnDelete {
+			publishesEvent = p.Delete
+		}
+		if !publishesEvent {
 			continue
 		}
 		switch how, ok := p.Publishes(t, get); {

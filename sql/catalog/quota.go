@@ -135,8 +135,11 @@ func (x *Transaction) apportion(ctx context.Context, d, old Descriptor) error {
 	growth := h.bytes - bytesOf(old)
 	if growth > 0 && x.limits.Quota != nil && user != payer(d) {
 		rights, err := x.Rights(ctx, user)
-		if err != nil || rights.Superuser() || (payer(d) != "" && rights.Has(payer(d))) {
+		if err != nil {
 			return err
+		}
+		if rights.Superuser() || (payer(d) != "" && rights.Has(payer(d))) {
+			return nil
 		}
 		c := charges{}
 		maps.Copy(c, h.charges)

@@ -237,7 +237,9 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 
 // mayLookInto reports whether a schema counts in the user's search path, which requires the USAGE privilege.
 func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) {
-	if x.names.User == "" || (!x.historical && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName)) {
+	hasDefaultPrivileges := !x.historical && !s.Granted
+	usableByDefault := s.Owner == x.names.User || s.Name == PublicSchemaName
+	if x.names.User == "" || (hasDefaultPrivileges && usableByDefault) {
 		return true, nil
 	}
 	rights, err := x.Rights(ctx, x.names.SchemaUser())
@@ -290,8 +292,8 @@ func (x *Transaction) NeedsTemporarySchema(ctx context.Context) (bool, error) {
 	path, err := x.SearchPath(ctx)
 	earlier := x.names.SearchPath[:at]
 	return err == nil && !slices.ContainsFunc(path, func(s *Schema) bool {
-		return s.IsTemporary() || slices.Contains(earlier, s.Name) ||
-			(s.Name == x.names.User && slices.Contains(earlier, "$user"))
+		isListedAsUser := s.Name == x.names.User && slices.Contains(earlier, "$user")
+		return s.IsTemporary() || slices.Contains(earlier, s.Name) || isListedAsUser
 	}), err
 }
 
@@ -343,7 +345,9 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 			return t, err
 		}
 		member, err := memberTypeNamed(ctx, x, name, nil)
-		if _, isBuiltIn := types.ByName(name.Object); (isBuiltIn && name.Schema == "") || member != nil || err != nil {
+		_, isBuiltIn := types.ByName(name.Object)
+		isKnown := (isBuiltIn && name.Schema == "") || member != nil
+		if isKnown || err != nil {
 			return nil, err // The name is known, so there is no reason to suspect the cache.
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {

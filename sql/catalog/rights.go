@@ -176,8 +176,9 @@ func policiesFit(now, old *Table) bool {
 			return r.Address == ColumnAddress(now.ID, c.ID) || r.Form == RowReference || r.Form == StarReference
 		}
 		uses := func(p Policy) bool { return slices.ContainsFunc(p.Using.References(), reads) }
-		if (namesake != nil && namesake != was) ||
-			((was == nil || was.StoredType != c.StoredType) && slices.ContainsFunc(now.Policies, uses)) {
+		nameHasMoved := namesake != nil && namesake != was
+		isNewOrRetyped := was == nil || was.StoredType != c.StoredType
+		if nameHasMoved || (isNewOrRetyped && slices.ContainsFunc(now.Policies, uses)) {
 			return false
 		}
 	}
@@ -323,8 +324,11 @@ func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
 		return false
 	}
 	hidden := func(id ColumnID) bool { return t.Column(id).Hidden }
-	if t.Incremental != nil && ((t.StoresAggregateStates() && !r.Owns(t)) || slices.ContainsFunc(columns, hidden)) {
-		return false
+	if t.Incremental != nil {
+		revealsStates := t.StoresAggregateStates() && !r.Owns(t)
+		if revealsStates || slices.ContainsFunc(columns, hidden) {
+			return false
+		}
 	}
 	return !r.SubjectToRowSecurity(t) && r.RequireColumns(t, MaySelect, columns) == nil
 }

@@ -232,9 +232,14 @@ func ReplaceRole(d Descriptor, from, to string) {
 // locked the schema epoch.
 func (x *Transaction) checkRoles(latest *snapshot) error {
 	exists := func(role string) bool {
+		if role == "" || predefinedRoles[role] != nil {
+			return true
+		}
 		key := nameKey{0, roleNames, role}
-		id, own := x.changes.names.lookUp(key)
-		return role == "" || predefinedRoles[role] != nil || id != 0 || (!own && latest.names.get(key) != 0)
+		if id, own := x.changes.names.lookUp(key); own {
+			return id != 0
+		}
+		return latest.names.get(key) != 0
 	}
 	for id, d := range x.changes.descriptors.all() {
 		if d == nil {

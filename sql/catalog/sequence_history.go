@@ -43,7 +43,11 @@ func (q *Sequence) isExhaustedBy(from, to int64) bool {
 	if q.Increment < 0 {
 		end = float64(q.Min)
 	}
-	return !q.Cycle && q.isBeyond(to, from) && (!q.hasValueAfter(to) || (end-float64(to))/(end-float64(from)) < 0.01)
+	if q.Cycle || !q.isBeyond(to, from) {
+		return false
+	}
+	shareLeft := (end - float64(to)) / (end - float64(from))
+	return !q.hasValueAfter(to) || shareLeft < 0.01
 }
 
 // FirstSetval returns the first time in (since, until] at which the position of a sequence was set, or

@@ -41,9 +41,11 @@ func (s *SequenceState) isFresh(v *spareValues, seen hlc.Timestamp) bool {
 // takeOne sets the block to a single value of a sequence without CACHE.
 func (s *SequenceState) takeOne(ctx context.Context, q *Sequence, r *reserved, seen hlc.Timestamp) error {
 	v := &r.spare
-	if v.sequence != nil &&
-		(v.sequence.Version != q.Version || v.sequence.Counter != q.Counter || !s.isFresh(v, seen)) {
-		s.giveBack(ctx, v)
+	if v.sequence != nil {
+		isAltered := v.sequence.Version != q.Version || v.sequence.Counter != q.Counter
+		if isAltered || !s.isFresh(v, seen) {
+			s.giveBack(ctx, v)
+		}
 	}
 	if v.left > 0 {
 		r.next, r.left, r.returned = v.next, 1, false

@@ -244,7 +244,9 @@ func FromNodeTree(text string) (list []StoredSQL) {
 func BuildsValuesOf(d Descriptor, t *Type) (found bool) {
 	visitStoredSQL(d, func(sql StoredSQL) {
 		found = found || slices.ContainsFunc(sql.References(), func(r Reference) bool {
-			return r.Catalog == PgType && (r.ID == t.ID || r.Element == t.ID) && (r.Value != nil || r.Columns != nil)
+			namesType := r.Catalog == PgType && (r.ID == t.ID || r.Element == t.ID)
+			buildsValue := r.Value != nil || r.Columns != nil
+			return namesType && buildsValue
 		})
 	})
 	return found

@@ -172,7 +172,8 @@ func mayStandIn(old, newest *Table) bool {
 		}
 	}
 	isMaintained := newest.Incremental == nil || !newest.Unpopulated
-	if !fitsFamily(old, newest) || !isMaintained || (old.Unpopulated && !newest.Unpopulated) {
+	isNewlyPopulated := old.Unpopulated && !newest.Unpopulated
+	if !fitsFamily(old, newest) || !isMaintained || isNewlyPopulated {
 		return false
 	}
 	hasSameTTL := (old.Expiry() == nil && newest.Expiry() == nil) || slices.Equal(old.Parameters, newest.Parameters)

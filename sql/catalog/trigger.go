@@ -43,7 +43,12 @@ func (t *Trigger) part() Part {
 
 // SeesRows reports whether the trigger may get the rows that one of the events changes.
 func (t *Trigger) SeesRows(events TriggerEvents) bool {
-	return t.Events&events != 0 && t.Firing != FiresNever && (t.ForEachRow || t.OldTable != "" || t.NewTable != "")
+	hasTransitionTable := t.OldTable != "" || t.NewTable != ""
+	return t.mayFireOn(events) && (t.ForEachRow || hasTransitionTable)
+}
+
+func (t *Trigger) mayFireOn(events TriggerEvents) bool {
+	return t.Events&events != 0 && t.Firing != FiresNever
 }
 
 // TriggerConstraint is the constraint that CREATE CONSTRAINT TRIGGER defines along with its trigger.
@@ -197,8 +202,11 @@ func (list Triggers) Matching(
 	isAssigned := func(id ColumnID) bool { return slices.Contains(assigned, id) }
 	for i := range list {
 		t := &list[i]
-		if t.Timing == timing && t.ForEachRow == forEachRow && t.Events&event != 0 && t.Firing != FiresNever &&
-			(event != OnUpdate || len(t.Columns) == 0 || slices.ContainsFunc(t.Columns, isAssigned)) {
+		if t.Timing != timing || t.ForEachRow != forEachRow || !t.mayFireOn(event) {
+			continue
+		}
+		needsAssignment := event == OnUpdate && len(t.Columns) > 0
+		if !needsAssignment || slices.ContainsFunc(t.Columns, isAssigned) {
 			found = append(found, t)
 		}
 	}

@@ -135,8 +135,11 @@ func (t *Type) Attribute(name string) *Column {
 func (c *Column) UsesType(id ID) bool { return usesType(c.Type, types.OID(id)) }
 
 func usesType(t *types.T, oid types.OID) bool {
-	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid) ||
-		(t.Collation != nil && t.Collation.OID == oid))
+	if t == nil {
+		return false
+	}
+	usesCollation := t.Collation != nil && t.Collation.OID == oid
+	return t.OID == oid || t.Domain == oid || usesCollation || usesType(t.Elem, oid)
 }
 
 // Contains reports whether the type with the given ID, or an array of it, is the base type of t or the type of one of
@@ -153,8 +156,11 @@ func (t *Type) ContainsItself() bool {
 
 // IsPartOf reports whether whole is t or contains it at any depth.
 func (t *Type) IsPartOf(whole *types.T) bool {
-	return whole != nil && (whole.OID == types.OID(t.ID) || t.IsPartOf(whole.Elem) || t.IsPartOf(whole.Subtype) ||
-		slices.ContainsFunc(whole.Fields, func(f types.Field) bool { return t.IsPartOf(f.Type) }))
+	if whole == nil {
+		return false
+	}
+	return whole.OID == types.OID(t.ID) || t.IsPartOf(whole.Elem) || t.IsPartOf(whole.Subtype) ||
+		slices.ContainsFunc(whole.Fields, func(f types.Field) bool { return t.IsPartOf(f.Type) })
 }
 
 // ValueTable returns the table against which a domain's checks are bound. Its only column is named value.

@@ -143,13 +143,21 @@ func RowTypesUsedBy(d Descriptor) (relations []ID) {
 
 // isChangedBy reports whether the set changes when the descriptor with an ID becomes d, or is dropped if d is nil.
 func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
-	return s.isInvalidatedBy(id, d) || (d != nil && ((d.Kind() == TypeKind && !s.descriptors.has(id)) ||
-		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes.has(relation) })))
+	if s.isInvalidatedBy(id, d) {
+		return true
+	}
+	if d == nil {
+		return false
+	}
+	isNewType := d.Kind() == TypeKind && !s.descriptors.has(id)
+	lacksRowType := func(relation ID) bool { return !s.rowTypes.has(relation) }
+	return isNewType || slices.ContainsFunc(RowTypesUsedBy(d), lacksRowType)
 }
 
 // isInvalidatedBy is like isChangedBy, but ignores changes that only add types.
 func (s *TypeSet) isInvalidatedBy(id ID, d Descriptor) bool {
-	return s.descriptors.has(id) || s.rowTypes.has(id) || (d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0)
+	isSchema := d != nil && d.Kind() == SchemaKind
+	return s.descriptors.has(id) || s.rowTypes.has(id) || (isSchema && s.rowTypes.len() > 0)
 }
 
 // With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must

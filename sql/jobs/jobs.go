@@ -537,7 +537,8 @@ func (r *Registry) startUnclaimed(found []record) (locked error) {
 	for _, j := range found {
 		r.mu.Lock()
 		_, own := r.held[j.ID]
-		wanted := !own && r.kinds[j.Kind] != nil && (r.endless[j.Kind] || r.running[j.group()] < maxRunning)
+		hasRoom := r.endless[j.Kind] || r.running[j.group()] < maxRunning
+		wanted := !own && r.kinds[j.Kind] != nil && hasRoom
 		r.mu.Unlock()
 		if !wanted || !r.mayClaim(&j) || r.config.Unfit() {
 			continue

@@ -128,8 +128,11 @@ func (t *T) Order() *Order {
 
 // NeedsOrderedKeys reports whether t or one of its parts has an Order. t may be nil.
 func (t *T) NeedsOrderedKeys() bool {
-	return t != nil && (t.Order() != nil || t.Elem.NeedsOrderedKeys() || t.Subtype.NeedsOrderedKeys() ||
-		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.NeedsOrderedKeys() }))
+	if t == nil {
+		return false
+	}
+	return t.Order() != nil || t.Elem.NeedsOrderedKeys() || t.Subtype.NeedsOrderedKeys() ||
+		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.NeedsOrderedKeys() })
 }
 
 // WithOrderedKeys returns t with OrderedKeys set in each part that needs them.

@@ -114,7 +114,9 @@ func findPathway(from, to *T, context CastContext) (pathway, castEntry) {
 		}
 		return noPathway, castEntry{}
 	}
-	if (context >= AssignmentCast && to.Category == 'S') || (context >= ExplicitCast && from.Category == 'S') {
+	toString := context >= AssignmentCast && to.Category == 'S'
+	fromString := context >= ExplicitCast && from.Category == 'S'
+	if toString || fromString {
 		return textPathway, castEntry{}
 	}
 	return noPathway, castEntry{}

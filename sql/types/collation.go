@@ -303,7 +303,10 @@ func (t *T) SortKeyPrefix(s string, n int) string {
 // dependsOnDefault reports whether c is the collation of a database, and orders the strings in t, which is jsonb, or
 // classifies characters for t, which is jsonpath.
 func (t *T) dependsOnDefault(c *Collation) bool {
-	return c != nil && c.IsDefault() && (t.OID == JSONPathOID || (c.IsLinguistic() && t.holdsJSONB()))
+	if c == nil || !c.IsDefault() {
+		return false
+	}
+	return t.OID == JSONPathOID || (c.IsLinguistic() && t.holdsJSONB())
 }
 
 func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || (t.Elem != nil && t.Elem.OID == JSONBOID) }
@@ -402,7 +405,8 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 	if err != nil {
 		return err
 	}
-	if common.Collation.Conflict() != nil && (b.Compares != "" || b.Meaning == Min || b.Meaning == Max) {
+	compares := b.Compares != "" || b.Meaning == Min || b.Meaning == Max
+	if common.Collation.Conflict() != nil && compares {
 		return pgerror.New(pgerror.IndeterminateCollation,
 			"could not determine which collation to use for string comparison").
 			WithHint("Use the COLLATE clause to set the collation explicitly.")

@@ -186,7 +186,10 @@ func (c *Collation) followICU() error {
 // StandardICULocale returns an ICU locale such as de_DE as a language tag, in which form PostgreSQL stores it.
 func StandardICULocale(locale string) string {
 	tag, err := icuLocale(locale)
-	if err != nil || (tag.IsRoot() && locale != "") || (!strings.ContainsAny(locale, "_@.") && locale != "") {
+	if err != nil {
+		return locale
+	}
+	if locale != "" && (tag.IsRoot() || !strings.ContainsAny(locale, "_@.")) {
 		return locale
 	}
 	return strings.ReplaceAll(tag.String(), "-true", "")

@@ -78,8 +78,8 @@ func (t *T) IsOrderedByBytes() bool {
 
 // IsEqualByBytes reports whether two values of the bytes family are equal exactly if their bytes are.
 func (t *T) IsEqualByBytes() bool {
-	return ((t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && !t.Collation.IsNondeterministic()) ||
-		t.Order() != nil || t.IsOrderedByBytes()
+	isText := t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID
+	return (isText && !t.Collation.IsNondeterministic()) || t.Order() != nil || t.IsOrderedByBytes()
 }
 
 // IsUnsigned reports whether Datum.I holds a uint64 for this type, and must be compared as one.
@@ -139,8 +139,9 @@ func compareArrays(ctx *Context, t *T, a, b *Array) int {
 
 func compareRows(ctx *Context, a, b *Tuple) int {
 	for i := range min(len(a.Elems), len(b.Elems)) {
-		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null &&
-			(max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
+		x, y := a.Types[i], b.Types[i]
+		mixesTypes := x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null
+		if mixesTypes && (max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
 			// The two records have different types in this field, so the values cannot be compared. Order them by type
 			// OID.
 			return cmp.Compare(x.OID, y.OID)

@@ -192,8 +192,10 @@ var memberOperatorCache limit.Cache[operatorKey, []*Overload]
 
 func (r Resolution) findMemberOperators(name string, left, right *T) (found []*Overload) {
 	for _, o := range memberOperators[name] {
-		if (left == nil) == (len(o.Args) == 1) && r.coerces(right, o.Args[len(o.Args)-1]) &&
-			(left == nil || r.coerces(left, o.Args[0])) {
+		if isPrefix := len(o.Args) == 1; isPrefix != (left == nil) {
+			continue
+		}
+		if r.coerces(right, o.Args[len(o.Args)-1]) && (left == nil || r.coerces(left, o.Args[0])) {
 			found = append(found, o)
 		}
 	}
@@ -204,7 +206,8 @@ func (r Resolution) findMemberOperators(name string, left, right *T) (found []*O
 // which may be nil.
 func (o *Overload) belongsToOperand(left, right *T) bool {
 	e := o.OID.Extension()
-	return e != nil && ((left != nil && left.OID.Extension() == e) || (right != nil && right.OID.Extension() == e))
+	has := func(t *T) bool { return t != nil && t.OID.Extension() == e }
+	return e != nil && (has(left) || has(right))
 }
 
 // RegisterCast adds a cast that calls a registered function. It must only be called from init functions.

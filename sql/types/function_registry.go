@@ -180,7 +180,8 @@ func RegisterOperator(name string, o Overload) {
 
 func register(byName map[string][]*Overload, all *[]*Overload, o *Overload) {
 	for i, old := range byName[o.Name] {
-		if (old.OID == o.OID && o.OID != 0) || (sameTypes(old.Args, o.Args) && old.Variadic == o.Variadic) {
+		hasSameOID := old.OID == o.OID && o.OID != 0
+		if hasSameOID || (sameTypes(old.Args, o.Args) && old.Variadic == o.Variadic) {
 			byName[o.Name][i] = o
 			for j := range *all {
 				if (*all)[j] == old {

@@ -40,7 +40,8 @@ func parseInteger(t *T, text string) (Datum, error) {
 func parseOID(t *T, text string) (Datum, error) {
 	s := ascii.TrimSpace(text)
 	v, err := strconv.ParseInt(s, 10, 64)
-	if (err != nil && isOutOfRange(err)) || (err == nil && (v < math.MinInt32 || v > math.MaxUint32)) {
+	exceeds32Bits := err == nil && (v < math.MinInt32 || v > math.MaxUint32)
+	if exceeds32Bits || (err != nil && isOutOfRange(err)) {
 		return DNull, outOfRange(t, text)
 	}
 	if err != nil {

@@ -116,8 +116,11 @@ func parseNetwork6(text string) (Network, bool) {
 	}
 	width := 128
 	if masked {
-		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !ascii.IsDigit(mask[0]) ||
-			(mask[0] == '0' && mask != "0") {
+		if width, err = strconv.Atoi(mask); err != nil || width > 128 {
+			return Network{}, false
+		}
+		hasLeadingZero := mask[0] == '0' && mask != "0"
+		if !ascii.IsDigit(mask[0]) || hasLeadingZero {
 			return Network{}, false
 		}
 	}

@@ -90,7 +90,7 @@ func MultiplyNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 		return numericNaN, nil
 	}
 	if isInfinite(a) || isInfinite(b) {
-		if (a.Form == apd.Finite && a.Coeff.Sign() == 0) || (b.Form == apd.Finite && b.Coeff.Sign() == 0) {
+		if a.IsZero() || b.IsZero() {
 			return numericNaN, nil
 		}
 		return infinityOf(a.Negative != b.Negative), nil
@@ -211,7 +211,7 @@ func isIntegral(d *apd.Decimal) bool {
 func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	one := apd.New(1, 0)
 	if isNaN(a) || isNaN(b) {
-		if (b.Form == apd.Finite && b.Coeff.Sign() == 0) || (a.Form == apd.Finite && decimal.Compare(a, one) == 0) {
+		if b.IsZero() || (a.Form == apd.Finite && decimal.Compare(a, one) == 0) {
 			return one, nil
 		}
 		return numericNaN, nil

@@ -384,7 +384,8 @@ func defineObjects() {
 // digits and underscores.
 func QuoteACLRole(name string) string {
 	if strings.ContainsFunc(name, func(r rune) bool {
-		return r != '_' && (r > unicode.MaxASCII || (!unicode.IsLetter(r) && !unicode.IsDigit(r)))
+		isAlphanumeric := r <= unicode.MaxASCII && ascii.IsAlphanumeric(byte(r))
+		return r != '_' && !isAlphanumeric
 	}) {
 		return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
 	}

@@ -27,7 +27,8 @@ func (s *Snapshot) Datum() Datum {
 
 // add appends a running transaction, and reports whether it is in range and in order.
 func (s *Snapshot) add(id uint64) bool {
-	if id < s.Minimum || id >= s.Maximum || (len(s.Running) > 0 && id < s.Running[len(s.Running)-1]) {
+	isOutOfOrder := len(s.Running) > 0 && id < s.Running[len(s.Running)-1]
+	if id < s.Minimum || id >= s.Maximum || isOutOfOrder {
 		return false
 	}
 	if len(s.Running) == 0 || id != s.Running[len(s.Running)-1] {

@@ -23,8 +23,8 @@ func (r Resolution) coerces(from, to *T) bool {
 // those of pg_catalog. The Bound for a
 // user-defined operator has a Routine, but the caller must supply its implementation.
 func (r Resolution) ResolveOperator(defined []*Overload, builtIn bool, name string, left, right *T) (*Bound, error) {
-	if len(r.Casts) == 0 && len(defined) == 0 && builtIn && !right.OID.IsOfExtension() &&
-		(left == nil || !left.OID.IsOfExtension()) {
+	onlyBuiltIn := builtIn && len(r.Casts) == 0 && len(defined) == 0
+	if onlyBuiltIn && !right.OID.IsOfExtension() && (left == nil || !left.OID.IsOfExtension()) {
 		return r.ResolveBuiltInOperator(name, left, right)
 	}
 	args := []*T{left, right}

@@ -273,8 +273,11 @@ func selectCandidate(candidates []*candidate, args []*T) *candidate {
 		return candidates[0]
 	}
 	candidates = withMostMatches(candidates, args, func(c *candidate, i int) bool {
-		return args[i].OID != UnknownOID &&
-			(exact(c, i) || (c.args[i].Preferred && !isDomain(c.args[i]) && c.args[i].Category == args[i].Category))
+		if args[i].OID == UnknownOID {
+			return false
+		}
+		isPreferred := c.args[i].Preferred && !isDomain(c.args[i]) && c.args[i].Category == args[i].Category
+		return exact(c, i) || isPreferred
 	})
 	if len(candidates) == 1 {
 		return candidates[0]
@@ -348,7 +351,10 @@ func withLiteralCategories(candidates []*candidate, args []*T) []*candidate {
 	for _, c := range candidates {
 		keep := true
 		for i, t := range args {
-			if t.OID == UnknownOID && (c.args[i].Category != categories[i] || (preferred[i] && !c.args[i].Preferred)) {
+			if t.OID != UnknownOID {
+				continue
+			}
+			if c.args[i].Category != categories[i] || (preferred[i] && !c.args[i].Preferred) {
 				keep = false
 			}
 		}
@@ -491,8 +497,9 @@ func castAsFunction(name string, from *T) *Bound {
 	}
 	path, entry := findPathway(from, to, ExplicitCast)
 	relabel := path == relabelPathway
-	if (!relabel && (path != textPathway || entry.method == 'i')) ||
-		(path == textPathway && (from.Family == TupleFamily && to.Category == 'S')) {
+	isRowToString := from.Family == TupleFamily && to.Category == 'S'
+	throughText := path == textPathway && entry.method != 'i' && !isRowToString
+	if !relabel && !throughText {
 		return nil
 	}
 	cast, ok := FindCast(from, to, ExplicitCast)

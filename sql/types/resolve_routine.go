@@ -41,7 +41,11 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		return nil, err
 	}
 	for i, from := range b.Order {
-		if from >= 0 && (b.Args[i].OID == AnyOID || (b.Args[i].OID == RecordOID && args[from].Family == TupleFamily)) {
+		if from < 0 {
+			continue
+		}
+		isRowForRecord := b.Args[i].OID == RecordOID && args[from].Family == TupleFamily
+		if b.Args[i].OID == AnyOID || isRowForRecord {
 			b.Args[i] = args[from]
 		}
 	}

@@ -145,8 +145,10 @@ func (t *T) Unpack(row *Tuple) ([]Datum, error) {
 	for i, f := range t.Fields {
 		got, want := row.Types[i], f.Type.DeclaredOID()
 		isLiteral := got.OID == UnknownOID && want == TextOID
-		if got.DeclaredOID() != want && !isLiteral &&
-			(f.Type.Typmod >= 0 || f.Type.IsPseudo() || !PassesUnchanged(got, f.Type)) {
+		if got.DeclaredOID() == want || isLiteral {
+			continue
+		}
+		if f.Type.Typmod >= 0 || f.Type.IsPseudo() || !PassesUnchanged(got, f.Type) {
 			return nil, mismatch("Returned type %s at ordinal position %d, but query expects %s.",
 				got.SignatureName(), i+1, f.Type.SignatureName())
 		}

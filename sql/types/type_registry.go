@@ -195,13 +195,18 @@ func (t *T) WithTypmod(typmod int32) *T {
 
 // Equal reports whether both are the same type with the same modifiers and collation.
 func (t *T) Equal(u *T) bool {
-	return t == u || (t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation)
+	if t == nil || u == nil {
+		return t == u
+	}
+	return t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation
 }
 
 // isPlain reports whether the OID and the modifier fully describe the type.
 func (t *T) isPlain() bool {
-	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() && t.Dialect == nil &&
-		(t.Elem == nil || t.Elem.isPlain())
+	if builtins[t.OID] == nil || t.Fields != nil || t.Domain != 0 || t.hasCollation() || t.Dialect != nil {
+		return false
+	}
+	return t.Elem == nil || t.Elem.isPlain()
 }
 
 // HasDomain reports whether t, its element type or one of its field types is a domain.

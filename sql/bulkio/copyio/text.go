@@ -23,6 +23,9 @@ func (f *Format) field(text, raw []byte, quoted bool) field {
 	}
 }
 
+// isEscapable reports whether the escape character of CSV has its special meaning before c.
+func (f *Format) isEscapable(c byte) bool { return c == f.quote || c == f.escape }
+
 // isNull reports whether a field is NULL, taking FORCE_NOT_NULL and FORCE_NULL into account.
 func (f *Format) isNull(value field, column int) bool {
 	if value.null {
@@ -211,7 +214,7 @@ func (s *scanner) csvFields(f *Format) ([]field, error) {
 		for i < len(line) {
 			c := line[i]
 			switch {
-			case inQuotes && c == f.escape && i+1 < len(line) && (line[i+1] == f.quote || line[i+1] == f.escape):
+			case inQuotes && c == f.escape && i+1 < len(line) && f.isEscapable(line[i+1]):
 				s.buffer = append(s.buffer, line[i+1])
 				i += 2
 				continue

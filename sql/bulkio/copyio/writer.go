@@ -160,8 +160,9 @@ func (f *Format) appendEscaped(row, value []byte) []byte {
 }
 
 func (f *Format) appendCSV(row, value []byte, column, columns int) []byte {
-	quote := f.forceQuoteAll || marked(f.quotedColumns, column) || string(value) == f.null ||
-		(columns == 1 && string(value) == `\.`)
+	isForced := f.forceQuoteAll || marked(f.quotedColumns, column)
+	looksLikeEndOfData := columns == 1 && string(value) == `\.`
+	quote := isForced || string(value) == f.null || looksLikeEndOfData
 	if !quote {
 		for _, c := range value {
 			if c == f.delimiter || c == f.quote || c == '\n' || c == '\r' {

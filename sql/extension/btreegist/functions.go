@@ -26,8 +26,8 @@ func defineDistances(d functions.Definitions) {
 			return slices.Equal(o.Args, []*types.T{operand, operand})
 		})].Eval
 		d.Scalar(name+"_dist("+t.Name+","+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			if (t == types.Timestamp || t == types.TimestampTZ) &&
-				(isInfinite(a[0]) || isInfinite(a[1])) {
+			isTimestamp := t == types.Timestamp || t == types.TimestampTZ
+			if isTimestamp && (isInfinite(a[0]) || isInfinite(a[1])) {
 				return types.IntervalOf(datetime.Interval{Months: 1<<31 - 1, Days: 1<<31 - 1, Micros: 1<<63 - 1}), nil
 			}
 			if types.Compare(t, a[0], a[1]) < 0 {

@@ -73,8 +73,7 @@ func (n *name) sounds() sounds {
 		return n.soundsOfDentals()
 	case c == 'H' && (n.at == 0 || n.vowel(-1)) && n.vowel(1):
 		return both("H", 2)
-	case n.has(0, "LL") && ((n.endsAt(2) && n.has(-1, "ILLO,ILLA,ALLE")) || (n.has(-1, "ALLE") &&
-		(n.has(len(n.text)-2-n.at, "AS,OS") || n.in(len(n.text)-1-n.at, "AO")))): // as in Spanish
+	case n.has(0, "LL") && n.isSpanishLL():
 		return sounds{"L", "", 2}
 	case n.has(-1, "UMB") && (n.endsAt(1) || n.has(2, "ER")):
 		return both("M", 2)
@@ -96,6 +95,15 @@ func (n *name) sounds() sounds {
 		return both("S", n.span("Z"))
 	}
 	return both("", 1)
+}
+
+// isSpanishLL reports whether the LL at the current position is pronounced as in Spanish.
+func (n *name) isSpanishLL() bool {
+	if n.endsAt(2) && n.has(-1, "ILLO,ILLA,ALLE") {
+		return true
+	}
+	last := len(n.text) - 1 - n.at
+	return n.has(-1, "ALLE") && (n.has(last-1, "AS,OS") || n.in(last, "AO"))
 }
 
 func (n *name) soundsOfC() sounds {

@@ -61,7 +61,9 @@ func newRawCipher(algorithm, key, iv string) (c rawCipher, err error) {
 	name, mode, hasMode := strings.Cut(options[0], "-")
 	name = cmp.Or(cipherAliases[name], name)
 	create := blockCiphers[name]
-	if create == nil || (hasMode && mode != "cbc" && mode != "ecb") || (padding != "pkcs" && padding != "none") {
+	knowsMode := !hasMode || mode == "cbc" || mode == "ecb"
+	knowsPadding := padding == "pkcs" || padding == "none"
+	if create == nil || !knowsMode || !knowsPadding {
 		return c, cannotUse(algorithm, "No such cipher algorithm")
 	}
 	if c.Block, err = create(key); err != nil {

@@ -199,7 +199,10 @@ func decryptPacket(key sessionKey, body *fields, protected bool) ([]byte, error)
 		return nil, err
 	}
 	prefix, digest := block.BlockSize()+2, crypto.SHA1.Size()
-	if (protected && (body.byte() != 1 || len(body.rest) < prefix+2+digest)) || len(body.rest) < prefix {
+	if protected && (body.byte() != 1 || len(body.rest) < prefix+2+digest) {
+		return nil, corrupt()
+	}
+	if len(body.rest) < prefix {
 		return nil, corrupt()
 	}
 	data, end, valid := body.rest, len(body.rest), 1

@@ -214,7 +214,8 @@ func defineOutput(r *registry) {
 	r.function("st_geohash(geom geo, maxchars int4=0) text", toGeohash)
 	r.function("st_asencodedpolyline(geom geometry, nprecision int4=5) text", func(c call) (datum, error) {
 		g := c.shape(0)
-		if g.SRID != spatial.WGS84 || (g.Kind != spatial.LineString && g.Kind != spatial.MultiPoint) || !g.IsFinite() {
+		isPointList := g.Kind == spatial.LineString || g.Kind == spatial.MultiPoint
+		if g.SRID != spatial.WGS84 || !isPointList || !g.IsFinite() {
 			return invalid("an encoded polyline requires a LineString or MultiPoint with SRID 4326")
 		}
 		var pairs [][]float64
@@ -344,7 +345,8 @@ func asGML(c call) (datum, error) {
 	w.HasID = c.has(4) && !isGeography
 	w.OmitDimension, w.PlainLines, w.Envelope = options&omitDimension != 0, options&plainLines != 0,
 		options&onlyBox != 0
-	if w.Version == 3 && (options&latitudeFirst != 0 || (isGeography && options&longCRS != 0)) {
+	swapsAxes := options&latitudeFirst != 0 || (isGeography && options&longCRS != 0)
+	if w.Version == 3 && swapsAxes {
 		g = g.Map(flip)
 	}
 	if err := reserveMarkup(c, w.Prefix); err != nil {

@@ -193,8 +193,9 @@ func defineHigherDimensions(r *registry) {
 // overlapIn reports whether two boxes, once rounded, overlap in all coordinates of a layout.
 func overlapIn(l spatial.Layout, a, b spatial.Box) bool {
 	a, b = a.Rounded(), b.Rounded()
-	return a.Overlaps(b) && (!l.HasZ() || (a.Min.Z <= b.Max.Z && b.Min.Z <= a.Max.Z)) &&
-		(!l.HasM() || (a.Min.M <= b.Max.M && b.Min.M <= a.Max.M))
+	overlapsInZ := !l.HasZ() || (a.Min.Z <= b.Max.Z && b.Min.Z <= a.Max.Z)
+	overlapsInM := !l.HasM() || (a.Min.M <= b.Max.M && b.Min.M <= a.Max.M)
+	return a.Overlaps(b) && overlapsInZ && overlapsInM
 }
 
 // boxOf returns a box as a value of the type box, box2d or box3d.

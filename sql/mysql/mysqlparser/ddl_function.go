@@ -105,8 +105,8 @@ func (l *lowering) createFunction() parser.Node {
 	var declared []declaredParameter
 	for i, c := range table.Cols {
 		t := l.columnType(c.Name.Name.L, c.Tp)
-		isBinary := mysqltypes.Storage(&t).IsCollatable() && tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
-		l.refuseIf(len(c.Options) > 0 || (c.Tp.GetCollate() != "" && mysqltypes.Storage(&t).IsCollatable()) || isBinary,
+		namesCollation := c.Tp.GetCollate() != "" || tidbmysql.HasBinaryFlag(c.Tp.GetFlag())
+		l.refuseIf(len(c.Options) > 0 || (mysqltypes.Storage(&t).IsCollatable() && namesCollation),
 			"a collation or an attribute of a stored function's parameter or result")
 		l.refuseIf(t.Name == "bit", "a stored function with a parameter or a result of the type BIT")
 		if i == 0 {

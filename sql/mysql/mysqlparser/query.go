@@ -147,10 +147,9 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 	for i := range x.WindowSpecs {
 		out.Windows = append(out.Windows, l.window(&x.WindowSpecs[i]))
 	}
-	l.lock(out, x.LockInfo, x.Distinct || x.GroupBy != nil ||
-		(x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, func(f *ast.SelectField) bool {
-			return f.Expr != nil && ast.HasAggFlag(f.Expr)
-		})))
+	hasAggregate := func(f *ast.SelectField) bool { return f.Expr != nil && ast.HasAggFlag(f.Expr) }
+	aggregates := x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, hasAggregate)
+	l.lock(out, x.LockInfo, x.Distinct || x.GroupBy != nil || aggregates)
 	return out
 }
 

@@ -105,11 +105,11 @@ func (r rewriter) driverLiteral(i int) {
 	if r.is(i-1, "E") && r.tokens[i-1].end == t.begin {
 		r.put(i-1, i-1, "")
 	}
+	inLimit := r.is(i-1, "LIMIT|OFFSET") || (r.is(i-3, "LIMIT") && r.is(i-1, ","))
 	switch digits := strings.TrimLeft(r.text[t.begin:t.end], `'\`); {
 	case r.is(i+1, ":", ":", "date|time|timestamp|timestamptz|uuid"):
 		r.put(i+1, i+3, "")
-	case (r.is(i-1, "LIMIT|OFFSET") || (r.is(i-3, "LIMIT") && r.is(i-1, ","))) && len(digits) > 1 &&
-		strings.Trim(digits, "0123456789") == "'":
+	case inLimit && len(digits) > 1 && strings.Trim(digits, "0123456789") == "'":
 		r.put(i, i, digits[:len(digits)-1])
 	case r.is(i+1, ":", ":", "bytea") && strings.HasPrefix(digits, "x"):
 		r.put(i, i+3, "x'"+digits[1:])

@@ -55,8 +55,11 @@ func (l *lowering) isPostgres() bool {
 			continue
 		}
 		ofPostgres := t.end-t.begin > 3 && strings.EqualFold(l.text[t.begin:t.begin+3], "pg_")
-		if (ofPostgres && (l.is(i-1, "FROM|JOIN") || l.is(i+1, "(") || l.is(i, "pg_catalog"))) ||
-			(l.is(i+1, "(") && l.is(i, postgresFunctions)) {
+		isCall := l.is(i+1, "(")
+		if ofPostgres && (isCall || l.is(i-1, "FROM|JOIN") || l.is(i, "pg_catalog")) {
+			return true
+		}
+		if isCall && l.is(i, postgresFunctions) {
 			return true
 		}
 	}

@@ -180,9 +180,9 @@ func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 			l.Begin(mark)
 			break
 		}
-		if t.kind == number ||
-			(query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0 &&
-				(t.begin == 0 || !wordBytes[query[t.begin-1]])) {
+		isPlainString := query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0
+		hasPrefix := t.begin > 0 && wordBytes[query[t.begin-1]]
+		if t.kind == number || (isPlainString && !hasPrefix) {
 			l.Add(query, t.begin, t.end)
 		}
 	}

@@ -252,7 +252,9 @@ func Check(t *declaration.Type, column string, storage *types.T) types.EvalFunc 
 	isExact := Adjusts(t) && ClassOf(storage) != Double
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		stored, err := store(ctx, values)
-		if given := values[0]; err == nil && isExact && !given.Null && (stored.S != given.S || stored.I != given.I) {
+		given := values[0]
+		isAdjusted := !given.Null && (stored.S != given.S || stored.I != given.I)
+		if err == nil && isExact && isAdjusted {
 			err = Error(1265, pgerror.InvalidTextRepresentation, "Data truncated for column '%s'", column).
 				WithHint("The type %s needs the value %q.", Format(t), storage.Text(ctx, stored))
 		}
@@ -388,9 +390,10 @@ func (s *storing) integer(c *call) types.Datum {
 	if s.storage.OID == types.BooleanOID {
 		return types.Bool(!s.number(c).IsZero())
 	}
-	if n := c.values[0].I; c.class(0) == Integer && s.storage.Family == types.IntFamily && n >= low &&
-		(n < 0 || uint64(n) <= high) {
-		return types.Int(n)
+	if c.class(0) == Integer && s.storage.Family == types.IntFamily {
+		if n := c.values[0].I; n >= low && (n < 0 || uint64(n) <= high) {
+			return types.Int(n)
+		}
 	}
 	d := s.whole(c)
 	if least, most := types.NumericFromInt(low), unsigned(high).Decimal(); d.Cmp(least) < 0 {

@@ -343,8 +343,9 @@ func extract(c *call) types.Datum {
 	}
 	var clock time.Duration
 	days := 0
-	if (in[0].months == 0 && in[0].micros < day.Microseconds()) ||
-		(len(in) > 1 && in[0].name == "DAY" && !c.isDatetime(1)) {
+	isTimeUnit := in[0].months == 0 && in[0].micros < day.Microseconds()
+	isDayAndTime := len(in) > 1 && in[0].name == "DAY"
+	if isTimeUnit || (isDayAndTime && !c.isDatetime(1)) {
 		clock = c.duration(1)
 	} else {
 		m = c.datetime(1)

@@ -187,7 +187,7 @@ func (s *asOfScanner) find() (clauses []*asOfClause, _ error) {
 			stack = append(stack, open(at))
 		case word == ")" && len(stack) > 1:
 			top.query.end, top.arm.end, stack = at, at, stack[:len(stack)-1]
-		case i > 0 && (s.is(i-1, ".") || (s.is(i-1, "AS") && word != "SELECT" && word != "TABLE")) && word != ";":
+		case i > 0 && word != ";" && s.expectsName(i, word):
 			// A keyword is a name here.
 		case word == ";", word == "RETURNING", s.is(i, "INSERT", "INTO"), s.is(i, "ON", "CONFLICT"):
 			top.query.end, top.arm.end = at, at
@@ -310,4 +310,10 @@ func (s *asOfScanner) attach(statement *parser.Statement, clauses []*asOfClause)
 
 func (s *asOfScanner) givenTwice(c *asOfClause) error {
 	return pgerror.New(pgerror.Syntax, c.name+" is given twice").WithPosition(s.at(c.first))
+}
+
+// expectsName reports whether the token before token i, which is word, makes that a name even if it is a keyword.
+func (s *asOfScanner) expectsName(i int, word string) bool {
+	beginsQuery := word == "SELECT" || word == "TABLE"
+	return s.is(i-1, ".") || (s.is(i-1, "AS") && !beginsQuery)
 }

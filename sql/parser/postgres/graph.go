@@ -73,8 +73,11 @@ func parseGraphs(c *converter, refusal error) (*pg.ParseResult, error) {
 		constructs: map[int32]*construct{}, expressionEnds: map[int]lexeme{},
 	}
 	p.statements(c.stored)
-	if e, ok := errors.AsType[*pgerror.Error](refusal); p.first < 0 ||
-		(ok && p.err != nil && e.Position < characterAt(c.text, p.first)) {
+	if p.first < 0 {
+		return nil, refusal
+	}
+	e, ok := errors.AsType[*pgerror.Error](refusal)
+	if ok && p.err != nil && e.Position < characterAt(c.text, p.first) {
 		return nil, refusal
 	}
 	if p.err != nil {
@@ -288,8 +291,9 @@ func (p *graphParser) expression(slot *parser.Expression) {
 	}
 	for !p.atEnd() && p.peek(0).level >= level {
 		isKeyword := p.text[p.tokens[p.at-1].begin] != '.'
-		if p.is(";") || (p.peek(0).level == level &&
-			(p.is(",") || (isKeyword && (p.is("AS") || p.is("COLUMNS", "(") || p.is("ONE", "ROW"))))) {
+		beginsClause := isKeyword && (p.is("AS") || p.is("COLUMNS", "(") || p.is("ONE", "ROW"))
+		endsExpression := p.peek(0).level == level && (p.is(",") || beginsClause)
+		if p.is(";") || endsExpression {
 			break
 		}
 		for _, predicate := range []string{"SOURCE", "DESTINATION", "LABELED", "DIRECTED"} {

@@ -113,7 +113,8 @@ func (p *graphParser) vertex() *parser.ElementPattern {
 func (p *graphParser) beginsSubpath() bool {
 	inside := []string{"(", "-", "<"}
 	hasMode := slices.Contains([]string{"WALK", "TRAIL", "ACYCLIC", "SIMPLE"}, p.spelling(1)) && p.spelling(2) == "("
-	return p.is("[") || (p.is("(") && (slices.Contains(inside, p.spelling(1)) || p.spelling(2) == "=" || hasMode))
+	enclosesPath := slices.Contains(inside, p.spelling(1)) || p.spelling(2) == "=" || hasMode
+	return p.is("[") || (p.is("(") && enclosesPath)
 }
 
 func (p *graphParser) edge() *parser.ElementPattern {

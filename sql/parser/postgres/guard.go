@@ -473,7 +473,8 @@ func (s *scanner) word() token {
 		s.quoted('\'', w == "e" || w == "E")
 		return tokenOther
 	}
-	if len(w) == 1 && (w == "u" || w == "U") && s.peek(0) == '&' && (s.peek(1) == '\'' || s.peek(1) == '"') {
+	isUnicodePrefix := (w == "u" || w == "U") && s.peek(0) == '&'
+	if isUnicodePrefix && (s.peek(1) == '\'' || s.peek(1) == '"') {
 		s.pos++
 		s.quoted(s.peek(0), false)
 		return tokenOther

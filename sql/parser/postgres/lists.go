@@ -58,8 +58,10 @@ func elideLists(text string) (string, *elidedLists) {
 	type list struct{ isOpen, isRows bool }
 	lists := []list{{}} // for each level of parentheses
 	for previous := ""; ; previous = text[s.at:s.pos] {
-		if top := lists[len(lists)-1]; (top.isOpen && (previous == "," || previous == "(" || previous == "[")) ||
-			(top.isRows && (previous == "," || strings.EqualFold(previous, "values"))) {
+		top := lists[len(lists)-1]
+		beginsItem := top.isOpen && (previous == "," || previous == "(" || previous == "[")
+		beginsRow := top.isRows && (previous == "," || strings.EqualFold(previous, "values"))
+		if beginsItem || beginsRow {
 			s.readRun(top.isRows)
 		}
 		if s.next() == tokenEnd {

@@ -223,12 +223,13 @@ func (l *Literals) Find(text string, k *parser.Constant) (index int, negative bo
 			return -1, false
 		}
 	case parser.NumberConstant:
-		if (l.List[i].Kind != BigintLiteral && l.List[i].Kind != DecimalLiteral) ||
-			strings.TrimPrefix(k.Text, "-") != own || negative != strings.HasPrefix(k.Text, "-") {
+		isNumber := l.List[i].Kind == BigintLiteral || l.List[i].Kind == DecimalLiteral
+		if !isNumber || strings.TrimPrefix(k.Text, "-") != own || negative != strings.HasPrefix(k.Text, "-") {
 			return -1, false
 		}
 	case parser.StringConstant:
-		if (l.List[i].Kind != StringLiteral && l.List[i].Kind != QuotingLiteral) || negative || k.Text != own {
+		isString := l.List[i].Kind == StringLiteral || l.List[i].Kind == QuotingLiteral
+		if !isString || negative || k.Text != own {
 			return -1, false
 		}
 	default:

@@ -101,8 +101,9 @@ func parseNotNulls(c *converter, failure error) (*pg.ParseResult, error) {
 			first = i - 2
 		}
 		name := tokens[i+2]
-		if is(i, "not") && is(i+1, "null") && is(first-1, "(", ",", "add") && name.Start > tokens[i+1].End &&
-			(name.Kind == Word || name.Kind == QuotedName) && (i+3 == len(tokens) || is(i+3, ",", ")", ";")) {
+		beginsConstraint := is(i, "not") && is(i+1, "null") && is(first-1, "(", ",", "add")
+		namesColumn := name.Start > tokens[i+1].End && (name.Kind == Word || name.Kind == QuotedName)
+		if beginsConstraint && namesColumn && (i+3 == len(tokens) || is(i+3, ",", ")", ";")) {
 			replacement := "UNIQUE (" + c.text[name.Start:name.End] + ")"
 			copy(text[tokens[i].Start:name.End], replacement+strings.Repeat(" ", name.End-tokens[i].Start))
 			found = append(found, tokens[first].Start)

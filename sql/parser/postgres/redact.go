@@ -26,7 +26,9 @@ const inValue = 4
 // Add processes the token Text[begin:end].
 func (r *Redactor) Add(kind TokenKind, begin, end int) {
 	token := r.Text[begin:end]
-	if token == "" || (r.MaxBytes > 0 && len(r.out) > r.MaxBytes) || (r.matched == inValue && token != ";") {
+	isFull := r.MaxBytes > 0 && len(r.out) > r.MaxBytes
+	isHidden := r.matched == inValue && token != ";"
+	if token == "" || isFull || isHidden {
 		return
 	}
 	if kind == String && bytes.HasSuffix(r.out, []byte("'?'")) { // It continues the string of the previous line.

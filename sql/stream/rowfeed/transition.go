@@ -111,22 +111,29 @@ func hasUserType(c *catalog.Column) bool { return catalog.ID(c.Type.OID) >= cata
 func changesValues(before, after catalog.Descriptor) bool {
 	from, _ := before.(*catalog.Type)
 	to, _ := after.(*catalog.Type)
-	return from != nil && to != nil &&
-		(slices.ContainsFunc(from.Labels, func(l types.EnumLabel) bool { return !slices.Contains(to.Labels, l) }) ||
-			!slices.EqualFunc(from.Columns, to.Columns, func(a, b catalog.Column) bool {
-				return a.Name == b.Name && a.Dropped == b.Dropped
-			}))
+	if from == nil || to == nil {
+		return false
+	}
+	isLost := func(l types.EnumLabel) bool { return !slices.Contains(to.Labels, l) }
+	looksAlike := func(a, b catalog.Column) bool { return a.Name == b.Name && a.Dropped == b.Dropped }
+	return slices.ContainsFunc(from.Labels, isLost) || !slices.EqualFunc(from.Columns, to.Columns, looksAlike)
 }
 
 func (p *step) isTruncation() bool { return p.from.Source.Truncations != p.to.Source.Truncations }
 
 // empties reports whether the step is best reported as a truncation followed by insertions.
 func (p *step) empties() bool {
-	if p.restored { // A subscriber refuses to truncate a table that another one references.
-		return p.to.Truncates && (len(p.to.Source.ReferencedBy)+len(p.to.As.ReferencedBy) == 0 ||
-			p.to.As.ReplicaColumns() == nil)
+	if !p.to.Truncates {
+		return false
 	}
-	return p.to.Truncates && p.from != nil && !p.written && (p.isTruncation() || !p.keysMatch())
+	if p.restored { // A subscriber refuses to truncate a table that another one references.
+		isReferenced := len(p.to.Source.ReferencedBy)+len(p.to.As.ReferencedBy) > 0
+		return !isReferenced || p.to.As.ReplicaColumns() == nil
+	}
+	if p.from == nil || p.written {
+		return false
+	}
+	return p.isTruncation() || !p.keysMatch()
 }
 
 // keysMatch reports whether a row has the same key, apart from the prefix, in both primary indexes.

@@ -126,12 +126,14 @@ func (r *relation) targetFor(table *catalog.Table) (*target, error) {
 
 // check returns an error if a change does not fit the relation, or does not identify its row.
 func (t *target) check(c change) error {
-	if (c.old != nil && len(c.old) != len(t.columns)) || (c.new != nil && len(c.new) != len(t.columns)) ||
-		(c.old == nil && slices.ContainsFunc(c.new, isUnchanged)) {
+	fits := (c.old == nil || len(c.old) == len(t.columns)) && (c.new == nil || len(c.new) == len(t.columns))
+	lacksValues := c.old == nil && slices.ContainsFunc(c.new, isUnchanged)
+	if !fits || lacksValues {
 		return pgerror.Newf(pgerror.ProtocolViolation, "a row of %s does not match the relation's description", t.name)
 	}
 	omitted := func(i int) bool { return isUnchanged(c.old[i]) }
-	if c.old != nil && ((len(t.identity) == 0 && len(t.columns) > 0) || slices.ContainsFunc(t.identity, omitted)) {
+	lacksIdentity := len(t.identity) == 0 && len(t.columns) > 0
+	if c.old != nil && (lacksIdentity || slices.ContainsFunc(t.identity, omitted)) {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"publisher did not send replica identity column expected by the logical replication target relation %s",
 			t.name)

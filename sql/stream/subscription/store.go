@@ -104,8 +104,9 @@ const staleAfter = 5 * time.Second
 
 // Lag returns by how much the subscriber is behind the publisher at the time now.
 func (s *Status) Lag(now time.Time) time.Duration {
+	isCaughtUp := s.Idle && s.Streaming && now.Sub(s.ReceiptTime) < staleAfter
 	switch {
-	case s.Current.IsZero() || (s.Idle && s.Streaming && now.Sub(s.ReceiptTime) < staleAfter):
+	case s.Current.IsZero() || isCaughtUp:
 		return s.Delay
 	case now.Sub(s.Updated) < staleAfter:
 		now = s.Updated

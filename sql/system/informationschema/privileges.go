@@ -86,7 +86,9 @@ func (r *reader) grantRows(
 	rows []grantRow, acl catalog.ACL, owner string, among catalog.Privileges, public bool,
 ) []grantRow {
 	for _, g := range acl {
-		if !r.rights.Has(g.Grantor) && ((g.Grantee == "" && !public) || !r.rights.Has(g.Grantee)) {
+		countsGrantee := g.Grantee != "" || public
+		isVisible := r.rights.Has(g.Grantor) || (countsGrantee && r.rights.Has(g.Grantee))
+		if !isVisible {
 			continue
 		}
 		for _, name := range (g.Privileges & among).Names() {

@@ -187,7 +187,8 @@ func memberRows(s *systemtable.Scan) error {
 	omitted := 0
 	for _, r := range roles {
 		for _, g := range r.MemberOf {
-			if s.Resolver.Version() == types.Postgres15 && (!g.Set || (!g.Inherit && r.Inherit)) {
+			isRestricted := !g.Set || (!g.Inherit && r.Inherit)
+			if s.Resolver.Version() == types.Postgres15 && isRestricted {
 				omitted++ // pg_dumpall 15 would turn it into a full membership.
 				continue
 			}

@@ -92,7 +92,10 @@ func eachStatisticsObject(
 		}
 		all, err := s.Tables()
 		for _, t := range all {
-			if len(t.Statistics) == 0 || (onlyOwned && (!rights.Owns(t) || rights.SubjectToRowSecurity(t))) {
+			if len(t.Statistics) == 0 {
+				continue
+			}
+			if onlyOwned && (!rights.Owns(t) || rights.SubjectToRowSecurity(t)) {
 				continue
 			}
 			known, err := readableStatistics(s, t)

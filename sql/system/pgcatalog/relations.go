@@ -113,7 +113,8 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		file = 0
 	}
 	identity := cmp.Or(c.identity, 'd')
-	if (c.kind != 'r' && c.kind != 'm' && c.kind != 'p') || c.schema == catalog.PgCatalogSchemaID {
+	isTable := c.kind == 'r' || c.kind == 'm' || c.kind == 'p'
+	if !isTable || c.schema == catalog.PgCatalogSchemaID {
 		identity = 'n'
 	}
 	firstMultiXact := int64(0)
@@ -296,7 +297,8 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	case c.Identity == catalog.IdentityByDefault:
 		identity = "d"
 	}
-	hasDefault := !ofIndex && ((c.Default != "" && c.Identity == catalog.NoIdentity) || c.Generated != "")
+	hasPlainDefault := c.Default != "" && c.Identity == catalog.NoIdentity
+	hasDefault := !ofIndex && (hasPlainDefault || c.Generated != "")
 	target := statisticsTarget(s, nil, -1)
 	if number < 0 {
 		target = statisticsTarget(s, nil, 0)

@@ -94,8 +94,8 @@ func CompareTerms(operator, term string) Query {
 
 // Measures accepts the types whose distance is the difference of their stored numbers.
 func (c orderedCodec) Measures(operator string, operand *types.T) bool {
-	return operator == "<->" && operand.OID == c.t.OID &&
-		((c.t.Family == types.IntFamily && !c.t.IsUnsigned()) || c.t.Family == types.FloatFamily)
+	isSignedInteger := c.t.Family == types.IntFamily && !c.t.IsUnsigned()
+	return operator == "<->" && operand.OID == c.t.OID && (isSignedInteger || c.t.Family == types.FloatFamily)
 }
 
 func (c orderedCodec) Within(ctx *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {

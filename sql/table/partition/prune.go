@@ -86,7 +86,8 @@ func slotsIn(t *catalog.Table, s Span) (first, end int, gaps bool, err error) {
 	if slices.ContainsFunc(p.Key, t.LosesOrder) {
 		s.Low, s.High = nil, nil
 	}
-	if p.Strategy == catalog.ByHash || (len(s.Equal) == 0 && s.Low == nil && s.High == nil) {
+	isUnbounded := s.Low == nil && s.High == nil
+	if p.Strategy == catalog.ByHash || (len(s.Equal) == 0 && isUnbounded) {
 		return 0, len(p.Slots), true, nil
 	}
 	if slices.ContainsFunc(s.Equal, func(d types.Datum) bool { return d.Null }) {
@@ -101,7 +102,8 @@ func slotsIn(t *catalog.Table, s Span) (first, end int, gaps bool, err error) {
 	})
 	end = sort.Search(len(p.Slots), func(i int) bool { return bytes.Compare(p.Slots[i].From, to) >= 0 })
 	// A key with a NULL in a column that the span leaves open belongs to the default partition.
-	if p.Strategy == catalog.ByList || len(s.Equal)+1 < len(p.Key) || (s.Low == nil && s.High == nil) {
+	leavesColumnOpen := len(s.Equal)+1 < len(p.Key) || (s.Low == nil && s.High == nil)
+	if p.Strategy == catalog.ByList || leavesColumnOpen {
 		return first, end, true, nil
 	}
 	for _, slot := range p.Slots[first:end] {

@@ -200,7 +200,11 @@ func (p printer) between(b *catalog.PartitionBound) (conditions []string) {
 		var alternatives, equal []string
 		for i := first; i < len(end) && end[i].Infinity == 0; i++ {
 			operator := " " + "><"[side:side+1]
-			if last := i == len(end)-1; (last && side == 0) || (!last && int(end[i+1].Infinity) == 2*side-1) {
+			isInclusive := side == 0
+			if i < len(end)-1 { // MINVALUE next in a lower bound, or MAXVALUE in an upper one, includes the value.
+				isInclusive = int(end[i+1].Infinity) == 2*side-1
+			}
+			if isInclusive {
 				operator += "="
 			}
 			value := p.constant(i, end[i])

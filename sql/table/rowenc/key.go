@@ -60,9 +60,9 @@ func CanBeKey(t *types.T) error {
 				return err
 			}
 		}
-	case t.OID == oidJSON || t.OID == types.XMLOID || t.OID == types.JSONPathOID || t.IsGeometric() ||
-		(t.OID.IsOfExtension() && !t.HasOrder()) ||
-		t.Family == types.TupleFamily || t.Family == types.VoidFamily:
+	case t.OID == oidJSON, t.OID == types.XMLOID, t.OID == types.JSONPathOID, t.IsGeometric(),
+		t.OID.IsOfExtension() && !t.HasOrder(),
+		t.Family == types.TupleFamily, t.Family == types.VoidFamily:
 		return pgerror.Newf(pgerror.UndefinedObject,
 			"data type %s has no default operator class for access method \"btree\"", t.SQLName).
 			WithHint(

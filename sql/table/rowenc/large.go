@@ -349,5 +349,6 @@ func (l *Layout) mayMove(stored *storedColumn) bool {
 		return false
 	}
 	c := l.Table.Column(stored.id)
-	return c.MayBeLarge() && c.Storage != 'p' && (c.Storage != 'm' || len(stored.raw) >= minMainBytes)
+	staysInRow := c.Storage == 'p' || (c.Storage == 'm' && len(stored.raw) < minMainBytes)
+	return c.MayBeLarge() && !staysInRow
 }

@@ -90,7 +90,9 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	if ix.Encoding == catalog.PrimaryEncoding {
 		l.largePrefix = keys.LargeValues(uint32(t.ID), uint32(ix.ID))
 		for i := range t.Columns {
-			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || KeyIsLossy(c.Type)) {
+			c := &t.Columns[i]
+			isStored := !c.Dropped && c.Computed == ""
+			if isStored && (!inKey[c.ID] || KeyIsLossy(c.Type)) {
 				inValue = append(inValue, c.ID)
 			}
 		}
@@ -165,8 +167,8 @@ func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 // appended. The null parameter says whether one of the entry's key columns is NULL, in which case a unique index
 // normally allows duplicates.
 func (l *Layout) keyIsUnique(null bool) bool {
-	return l.Index.Encoding == catalog.PrimaryEncoding ||
-		(l.Index.Unique && (!null || l.Index.NullsNotDistinct))
+	isDistinct := null && !l.Index.NullsNotDistinct
+	return l.Index.Encoding == catalog.PrimaryEncoding || (l.Index.Unique && !isDistinct)
 }
 
 // HasEntryFor reports whether the index has an entry for a row. That is false if the row fails a partial index's
@@ -220,8 +222,11 @@ func (l *Layout) AppendPartialKey(b []byte, values []types.Datum) (key []byte, e
 	if err != nil {
 		return nil, false, err
 	}
-	unique := l.keyIsUnique(null)
-	return b, (unique && len(values) == len(l.key)) || (!unique && len(values) == len(l.key)+len(l.suffix)), nil
+	columns := len(l.key)
+	if !l.keyIsUnique(null) {
+		columns += len(l.suffix)
+	}
+	return b, len(values) == columns, nil
 }
 
 // KeyColumns returns the index's key columns, followed for a non-unique index by the remaining primary key columns.

@@ -162,7 +162,8 @@ func upperGreek(s string) string {
 			!isCased(lastOther(s[:begin], isCaseIgnorable)) && !isCased(firstOther(s[end:], isCaseIgnorable)):
 			mark, composes = string(acute), own.hasAccent
 		case isSecondVowel || all.hasDiaeresis:
-			mark, composes = string(diaeresis), letter != 'ϒ' && (own.hasDiaeresis || (isSecondVowel && wasComposed))
+			wantsComposed := own.hasDiaeresis || (isSecondVowel && wasComposed)
+			mark, composes = string(diaeresis), letter != 'ϒ' && wantsComposed
 		case all.hasAccent && strings.ContainsRune("ΑΕΗΙΟΥΩ", letter):
 			accentEnd, wasComposed = end, own.hasAccent
 		}

@@ -333,9 +333,8 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 		return monthUnit, nil
 	}
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
-	if ascii.SpanOf(whole, ascii.IsDigit) != len(whole) ||
-		ascii.SpanOf(fractionDigits, ascii.IsDigit) != len(fractionDigits) ||
-		(whole == "" && fractionDigits == "") {
+	onlyDigits := func(s string) bool { return ascii.SpanOf(s, ascii.IsDigit) == len(s) }
+	if !onlyDigits(whole) || !onlyDigits(fractionDigits) || (whole == "" && fractionDigits == "") {
 		return 0, errBadFormat
 	}
 	v := int64(0)

@@ -76,9 +76,17 @@ func (d *datetimeDecoder) field(f datetimeField, i int, fields []datetimeField) 
 	return d.word(f.text)
 }
 
+// isPastEndOfDay reports whether the time is later than 24:00:00.
+func (d *datetimeDecoder) isPastEndOfDay() bool {
+	if d.hour == 24 {
+		return d.minute > 0 || d.second > 0 || d.micros > 0
+	}
+	return d.hour > 24
+}
+
 func (d *datetimeDecoder) setClock(text string) (err error) {
 	d.hour, d.minute, d.second, d.micros, err = clock(text, false)
-	if err == nil && (d.hour > 24 || (d.hour == 24 && (d.minute > 0 || d.second > 0 || d.micros > 0))) {
+	if err == nil && d.isPastEndOfDay() {
 		err = errFieldOverflow
 	}
 	return err
@@ -274,9 +282,7 @@ func (d *datetimeDecoder) digits(text string) error {
 			d.second, err = atoi(text[4:6])
 		}
 	}
-	if err == nil &&
-		(d.hour > 24 || d.minute > 59 || d.second > 60 || (d.hour == 24 &&
-			(d.minute > 0 || d.second > 0 || d.micros > 0))) {
+	if err == nil && (d.minute > 59 || d.second > 60 || d.isPastEndOfDay()) {
 		err = errFieldOverflow
 	}
 	if err != nil {
@@ -320,8 +326,7 @@ func (d *datetimeDecoder) numberField(text string) error {
 	case d.timeMark:
 		d.timeMark = false
 		return d.digits(text)
-	case d.onlyTime && d.have&haveTime == 0 &&
-		(len(text) == 4 || len(text) == 6 || (point >= 0 && (point == 6 || point == 4))):
+	case d.onlyTime && d.have&haveTime == 0 && (len(text) == 4 || len(text) == 6 || point == 4 || point == 6):
 		return d.digits(text)
 	case point >= 0 && d.have&haveDate == 0 && !d.onlyTime && strings.Count(text, ".") == 1 && point <= 4 &&
 		len(text)-point-1 <= 3:

@@ -204,9 +204,10 @@ func (r *regression) Add(_ *types.Context, a []types.Datum) error {
 		sxx, syy, sxy := r.sxx+dx*dx*scale, r.syy+dy*dy*scale, r.sxy+dx*dy*scale
 		if math.IsInf(sx, 0) || math.IsInf(sxx, 0) || math.IsInf(sy, 0) || math.IsInf(syy, 0) || math.IsInf(sxy, 0) {
 			finite := func(v, previous float64) bool { return !math.IsInf(v, 0) && !math.IsInf(previous, 0) }
-			if ((math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx)) ||
-				((math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy)) ||
-				(math.IsInf(sxy, 0) && finite(x, r.sx) && finite(y, r.sy)) {
+			xOverflows := (math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx)
+			yOverflows := (math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy)
+			productOverflows := math.IsInf(sxy, 0) && finite(x, r.sx) && finite(y, r.sy)
+			if xOverflows || yOverflows || productOverflows {
 				return errOverflow()
 			}
 			unusable := func(v float64) float64 {

@@ -183,7 +183,8 @@ func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jso
 		}
 		return types.DNull, pgerror.New(pgerror.InvalidParameterValue, what)
 	}
-	if len(path.Elems) == 0 || (len(v.Items)+len(v.Fields) == 0 && edit.set && !edit.create) {
+	hasNothingToReplace := len(v.Items)+len(v.Fields) == 0 && edit.set && !edit.create
+	if len(path.Elems) == 0 || hasNothingToReplace {
 		return target, nil
 	}
 	if !edit.remove {

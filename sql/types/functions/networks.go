@@ -107,8 +107,12 @@ func abbreviateNetwork(n types.Network) string {
 		words[i] = int(address[2*i])<<8 | int(address[2*i+1])
 	}
 	start, length := longestZeros(words)
-	embedded := length != len(words) && start == 0 &&
-		(length == 6 || (length == 5 && words[5] == 0xffff) || (length == 7 && words[7] > 0xff && words[7]&0xff != 1))
+	embedded := false // whether the address ends with one of IPv4
+	if start == 0 && length != len(words) {
+		isMapped := length == 5 && words[5] == 0xffff
+		isCompatible := length == 6 || (length == 7 && words[7] > 0xff && words[7]&0xff != 1)
+		embedded = isMapped || isCompatible
+	}
 	var b strings.Builder
 	for i, w := range words {
 		switch {

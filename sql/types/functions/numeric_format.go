@@ -156,8 +156,8 @@ func defineNumberFormats(d Definitions) {
 		}
 		digits, scientific := value(&f)
 		isOrdinal := func(n formatNode) bool { return n.upper == "TH" }
-		if (digits == "NaN" || digits == "Infinity") && len(digits) <= f.before && !f.decimal &&
-			slices.ContainsFunc(f.nodes, isOrdinal) {
+		isWord := digits == "NaN" || digits == "Infinity"
+		if isWord && len(digits) <= f.before && !f.decimal && slices.ContainsFunc(f.nodes, isOrdinal) {
 			return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "%q is not a number", digits)
 		}
 		return types.String(f.format(digits, scientific)), nil
@@ -477,7 +477,8 @@ func (w *numberWriter) digit(pattern string) {
 	}
 	w.inNumber = false
 	zeroHere := w.zero && w.zeroFrom == w.position
-	if !w.signWritten && (w.position >= w.leading || zeroHere) && (!w.beforePoint() || w.onlyPoint()) {
+	hasBegun := w.position >= w.leading || zeroHere
+	if !w.signWritten && hasBegun && (!w.beforePoint() || w.onlyPoint()) {
 		w.writeSign()
 	}
 	switch {

@@ -325,8 +325,9 @@ func defineTimeConstructors(d Definitions) {
 		return days, nil
 	}
 	timeOfDay := func(hour, minute int64, second float64) (int64, error) {
-		if hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || hour > 24 ||
-			(hour == 24 && (minute > 0 || second > 0)) {
+		inRange := hour >= 0 && minute >= 0 && minute <= 59 && second >= 0 && second <= 60
+		isPastEndOfDay := hour > 24 || (hour == 24 && (minute > 0 || second > 0))
+		if !inRange || isPastEndOfDay {
 			return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "time field value out of range: %d:%02d:%02g", hour,
 				minute, second)
 		}

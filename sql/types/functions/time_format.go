@@ -45,8 +45,8 @@ func timePattern(s string) string {
 		if len(p) > len(best) && len(s) >= len(p) && s[0]|0x20 == p[0]|0x20 && strings.EqualFold(s[:len(p)], p) {
 			written := s[:len(p)]
 			lower, upper := written == strings.ToLower(p), written == p
-			capital := (p == "DAY" || p == "DY" || p == "MONTH" || p == "MON") &&
-				written == p[:1]+strings.ToLower(p[1:])
+			isName := p == "DAY" || p == "DY" || p == "MONTH" || p == "MON"
+			capital := isName && written == p[:1]+strings.ToLower(p[1:])
 			if lower || upper || capital {
 				best = written
 			}

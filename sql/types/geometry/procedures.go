@@ -247,8 +247,9 @@ func addLines(all map[string]Procedure) {
 			ratio = c.over(a.C, b.C)
 		}
 		exactly := func(a, b float64) bool { return a == b || (a != a && b != b) }
-		return (same(a.A, c.times(ratio, b.A)) && same(a.B, c.times(ratio, b.B)) && same(a.C, c.times(ratio, b.C))) ||
-			(exactly(a.A, b.A) && exactly(a.B, b.B) && exactly(a.C, b.C))
+		scales := func(x, y float64) bool { return same(x, c.times(ratio, y)) }
+		isMultiple := scales(a.A, b.A) && scales(a.B, b.B) && scales(a.C, b.C)
+		return isMultiple || (exactly(a.A, b.A) && exactly(a.B, b.B) && exactly(a.C, b.C))
 	})
 	all["line_distance"] = of2(func(c *arithmetic, a, b Line) any {
 		if _, ok := c.crossing(a, b); ok {
@@ -382,7 +383,8 @@ func addCircles(all map[string]Procedure) {
 	all["circle_radius"] = of1(func(_ *arithmetic, a Circle) any { return a.Radius })
 	all["circle_center"] = of1(func(_ *arithmetic, a Circle) any { return a.Center })
 	all["circle_same"] = of2(func(_ *arithmetic, a, b Circle) any {
-		return ((a.Radius != a.Radius && b.Radius != b.Radius) || same(a.Radius, b.Radius)) && a.Center.is(b.Center)
+		bothNaN := a.Radius != a.Radius && b.Radius != b.Radius
+		return (bothNaN || same(a.Radius, b.Radius)) && a.Center.is(b.Center)
 	})
 	all["circle_overlap"] = of2(func(c *arithmetic, a, b Circle) any {
 		return lessOrSame(c.distance(a.Center, b.Center), c.plus(a.Radius, b.Radius))

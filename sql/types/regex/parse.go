@@ -420,8 +420,8 @@ func (p *parser) bounds(out *node) *pgerror.Error {
 			out.most, err = strconv.Atoi(high)
 		}
 	}
-	if err != nil || out.least > maximumCount || out.most > maximumCount ||
-		(out.most != unbounded && out.least > out.most) {
+	isReversed := out.most != unbounded && out.least > out.most
+	if err != nil || out.least > maximumCount || out.most > maximumCount || isReversed {
 		return invalid("invalid repetition count(s)")
 	}
 	p.at += end

@@ -200,8 +200,10 @@ func (r *Rules) endsWeights(w *worker, end string) bool {
 	if last >= endOfArabic {
 		base, _, _ := r.options.Language.Raw()
 		isKana := (last >= 'ぁ' && last <= 'ん') || (last >= 'ァ' && last <= 'ン')
-		return (last >= '一' && last <= '龥' && base.String() != "zh") || (isKana && base.String() != "ja") ||
-			(last >= '가' && last <= '힣' && base.String() != "ko")
+		isHan := last >= '一' && last <= '龥'
+		isHangul := last >= '가' && last <= '힣'
+		return (isHan && base.String() != "zh") || (isKana && base.String() != "ja") ||
+			(isHangul && base.String() != "ko")
 	}
 	ends, known := w.ends[end]
 	if known {

@@ -376,9 +376,16 @@ func (h *headline) best() (first, last int) {
 	for begin, end := range h.covers {
 		a, b, n := h.around(begin, end)
 		covers := a <= begin && b >= end
-		if (covers && !bestCovers) ||
-			(covers == bestCovers &&
-				(n.found > bestFound || (n.found == bestFound && !h.isBadEnd(b) && h.isBadEnd(last)))) {
+		var isBetter bool
+		switch {
+		case covers != bestCovers:
+			isBetter = covers
+		case n.found != bestFound:
+			isBetter = n.found > bestFound
+		default:
+			isBetter = !h.isBadEnd(b) && h.isBadEnd(last)
+		}
+		if isBetter {
 			first, last, bestFound, bestCovers = a, b, n.found, covers
 		}
 	}
@@ -485,7 +492,9 @@ func (h *headline) chooseFragments() {
 		var best *fragment
 		found, words := 0, math.MaxInt
 		for i := range all {
-			if f := &all[i]; !f.gone && (f.found > found || (f.found == found && f.words < words)) {
+			f := &all[i]
+			isBetter := f.found > found || (f.found == found && f.words < words)
+			if !f.gone && isBetter {
 				best, found, words = f, f.found, f.words
 			}
 		}

@@ -330,8 +330,9 @@ func (p *queryParser) webOperator() Operator {
 		return And
 	}
 	z := Tokenizer{text: rest}
-	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || (class != noWord && class != mark) ||
-		strings.TrimFunc(rest[3:], ctype.Libc.IsSpace) == "" {
+	class, _ := z.character(2)
+	continuesWord := rest[2] == '-' || rest[2] == '_' || (class != noWord && class != mark)
+	if continuesWord || strings.TrimFunc(rest[3:], ctype.Libc.IsSpace) == "" {
 		return And
 	}
 	r.at += 2

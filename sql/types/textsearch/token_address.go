@@ -219,7 +219,12 @@ func (z *Tokenizer) tag(p int) int {
 	}
 	start := p
 	name := strings.TrimPrefix(rest, "/")
-	if name == "" || (!isASCIILetter(name[0]) && (len(name) < len(rest) || (name[0] != ':' && name[0] != '_'))) {
+	if name == "" {
+		return 0
+	}
+	isClosing := len(name) < len(rest)
+	beginsName := isASCIILetter(name[0]) || (!isClosing && (name[0] == ':' || name[0] == '_'))
+	if !beginsName {
 		return 0
 	}
 	for p += len(rest) - len(name); ; {

@@ -269,10 +269,12 @@ func Element(name, attributes string, content ...string) string {
 func Name(identifier string, fully bool) string {
 	var b strings.Builder
 	for i, r := range identifier {
-		valid := unicode.IsLetter(r) || r == '_' ||
-			(i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || (r == ':' && !fully)))
-		if !valid || strings.HasPrefix(identifier[i:], "_x") ||
-			(fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml")) {
+		valid := unicode.IsLetter(r) || r == '_'
+		if !valid && i > 0 {
+			valid = unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || (r == ':' && !fully)
+		}
+		isReserved := fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml")
+		if !valid || isReserved || strings.HasPrefix(identifier[i:], "_x") {
 			fmt.Fprintf(&b, "_x%04X_", r)
 		} else {
 			b.WriteRune(r)

@@ -55,7 +55,9 @@ func (m Modifier) String() string {
 // geometry into a collection of one. Any other difference is error 22023.
 func (m Modifier) Coerce(datum string) (string, error) {
 	h := HeaderOf(datum)
-	if (h.SRID == 0 && m.SRID != 0) || (h.Kind != m.Kind && h.Kind.Single() == m.Kind.Single()) {
+	lacksSRID := h.SRID == 0 && m.SRID != 0
+	hasRelatedKind := h.Kind != m.Kind && h.Kind.Single() == m.Kind.Single()
+	if lacksSRID || hasRelatedKind {
 		g := Decode(datum)
 		if g.SRID == 0 {
 			g.SRID = m.SRID

@@ -72,7 +72,9 @@ func thin(g Geometry, f func(path []Vertex, needed int, hole bool) []Vertex) Geo
 		} else if !p.IsEmpty() {
 			p.Vertices = f(p.Vertices, 4, i > 0)
 		}
-		if !p.IsEmpty() && (g.Kind != spatial.Polygon || (len(p.Vertices) >= 4 && (i == 0 || len(kept) > 0))) {
+		hasShell := i == 0 || len(kept) > 0
+		isUsableRing := len(p.Vertices) >= 4 && hasShell
+		if !p.IsEmpty() && (g.Kind != spatial.Polygon || isUsableRing) {
 			kept = append(kept, p)
 		}
 	}
@@ -152,8 +154,8 @@ func douglasPeucker(
 				farthest, distance = i, d
 			}
 		}
-		if farthest > first &&
-			(distance > tolerance || len(kept)+len(ends) < needed || (mayJoin != nil && !mayJoin(first, last))) {
+		isNeeded := distance > tolerance || len(kept)+len(ends) < needed
+		if farthest > first && (isNeeded || (mayJoin != nil && !mayJoin(first, last))) {
 			ends = append(ends, farthest)
 		} else {
 			kept, first, ends = append(kept, path[last]), last, ends[:len(ends)-1]

@@ -141,11 +141,14 @@ func areSimple(l limit.Limiter, lines Geometry) (bool, error) {
 		owners = append(owners, slices.Repeat([]*Geometry{&lines.Parts[i]}, len(line.Vertices)-1)...)
 	}
 	endsAt := func(line *Geometry, v Vertex) bool { return line.Vertices[0].At(v) != line.Last().At(v) }
+	areAdjacent := func(line *Geometry, i, j int) bool {
+		return j == i+1 || (line.IsClosed() && j == i+len(line.Vertices)-2)
+	}
 	x := indexEdges(lines)
 	err := x.eachPair(l, func(i, j int) error {
 		switch a, b, common := owners[i], owners[j], x.edges[i].common(x.edges[j]); {
 		case len(common) > 1 || x.edges[i].crosses(x.edges[j]):
-		case len(common) == 0, a == b && (j == i+1 || (a.IsClosed() && j == i+len(a.Vertices)-2)),
+		case len(common) == 0, a == b && areAdjacent(a, i, j),
 			a != b && endsAt(a, common[0]) && endsAt(b, common[0]):
 			return nil
 		}

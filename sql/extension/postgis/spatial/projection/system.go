@@ -292,7 +292,8 @@ func checkEdges(g spatial.Geometry) error {
 	for path := range g.Paths() {
 		for i, b := range path[1:] {
 			a := path[i]
-			if len(path) > 2 && a.Y == -b.Y && (math.Abs(a.Y) == 90 || math.Abs(a.X-b.X) == 180) {
+			isAntipodal := a.Y == -b.Y && (math.Abs(a.Y) == 90 || math.Abs(a.X-b.X) == 180)
+			if len(path) > 2 && isAntipodal {
 				return spatial.Invalid("Antipodal (180 degrees long) edge detected!").
 					WithHint("Add a vertex between its ends, or compare geometries instead of geographies.")
 			}

@@ -168,7 +168,8 @@ func Windows(b spatial.Box, distance float64) []spatial.Box {
 			Max: spatial.Vertex{X: east / radiansPerDegree, Y: min((north+margin)/radiansPerDegree, 90)},
 		}
 	}
-	if (margin > 0 && polar+margin >= math.Pi/2) || (b.Min != b.Max && b.Contains(spatial.Box{})) {
+	reachesPole := margin > 0 && polar+margin >= math.Pi/2
+	if reachesPole || (b.Min != b.Max && b.Contains(spatial.Box{})) {
 		return []spatial.Box{window(-math.Pi, math.Pi)}
 	}
 	span := s1.EmptyInterval()
