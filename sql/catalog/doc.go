@@ -41,6 +41,11 @@
 // constraints take their OIDs from the same allocator. Although an ID is unique in the cluster, only the transactions
 // of its own database can look it up; see Names.AllDatabases.
 //
+// # Errors
+//
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn. The
+// error is XX001 if a stored value is damaged, and 57P03 if the node cannot load the schema.
+//
 // # Files
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types

@@ -257,7 +257,8 @@ func (f *ForeignKey) IsChecked() bool { return !f.ToPartition }
 // HasActions reports whether writes to the referenced table run the actions of this copy of a foreign key.
 func (f *ForeignKey) HasActions() bool { return f.Parent == 0 || f.ToPartition }
 
-// IndexOfPartition returns the index of t that belongs to the index with the given OID of its ancestor root.
+// IndexOfPartition returns the index of t that belongs to the index with the given OID of its ancestor root. The error
+// is 55000 if there is none.
 func IndexOfPartition(ctx context.Context, r TableResolver, t *Table, root, index ID) (*Index, error) {
 	if t.IsPartition() && t.Parents[0] != root {
 		parent, err := r.TableByID(ctx, t.Parents[0])
@@ -282,7 +283,7 @@ type IDResolver interface {
 	RelationByID(ctx context.Context, id ID) (Relation, error)
 }
 
-// TableByID is Resolver.TableByID without a lock.
+// TableByID is Resolver.TableByID without a lock. The error is 42P01 if there is no such table.
 func (u Unlocked) TableByID(ctx context.Context, id ID) (*Table, error) {
 	r, err := u.RelationByID(ctx, id)
 	if t, ok := r.(*Table); ok || err != nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog/lock"
@@ -463,6 +464,9 @@ func (m *Manager) newID(ctx context.Context) (ID, error) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if invariants.Enabled && m.nextID >= m.endID {
+		invariants.Violated("descriptor ID %d has not been reserved", m.nextID)
+	}
 	m.nextID++
 	return m.nextID - 1, nil
 }

@@ -62,7 +62,7 @@ type Resolver interface {
 	RefreshAfterMiss(ctx context.Context) (bool, error)
 	// RelationByID finds a table, view, sequence, type, row type or Definition by ID.
 	RelationByID(ctx context.Context, id ID) (Relation, error)
-	// TableByID is RelationByID for a table that must exist.
+	// TableByID is RelationByID for a table that must exist. The error is 42P01 if it does not.
 	TableByID(ctx context.Context, id ID) (*Table, error)
 
 	SchemaNamed(ctx context.Context, name string) (*Schema, error)

@@ -265,7 +265,8 @@ func (x *Transaction) checkRoles(latest *snapshot) error {
 	return nil
 }
 
-// BootstrapSuperuser returns the role that was created with the cluster. It can be renamed but not dropped.
+// BootstrapSuperuser returns the role that was created with the cluster. It can be renamed but not dropped. The error
+// is XX001 if it is missing.
 func BootstrapSuperuser(ctx context.Context, x *Transaction) (*Role, error) {
 	d, err := x.get(ctx, BootstrapSuperuserID)
 	if r, ok := d.(*Role); ok {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -159,6 +160,9 @@ func (m *descriptorMap) reindex() {
 
 // replaceEntries applies the difference between two sorted lists to the index.
 func (m *descriptorMap) replaceEntries(before, after []indexEntry) {
+	if invariants.Enabled && !slices.IsSortedFunc(after, indexEntry.compare) {
+		invariants.Violated("the index entries of descriptor %d are not sorted", after[0].descriptor)
+	}
 	for len(before) > 0 || len(after) > 0 {
 		switch {
 		case len(before) > 0 && len(after) > 0 && before[0] == after[0]:
@@ -175,6 +179,9 @@ func (m *descriptorMap) replaceEntries(before, after []indexEntry) {
 
 // search yields the descriptors that s selects in exactly the database that it names.
 func (m descriptorMap) search(s Search) iter.Seq[Descriptor] {
+	if invariants.Enabled && m.stale.len() > 0 {
+		invariants.Violated("a search precedes the reindexing of %d descriptors", m.stale.len())
+	}
 	return func(yield func(Descriptor) bool) {
 		s, isPrefix := s, s.by == byPrefix
 		if isPrefix {

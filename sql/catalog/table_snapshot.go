@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog/lock"
@@ -208,6 +209,9 @@ func (x *Transaction) watchIndexes(t *Table) {
 
 // noteComplete lowers x.completeAt for the public indexes of a committed version of a table. The caller holds x.mu.
 func (x *Transaction) noteComplete(t *Table) {
+	if invariants.Enabled && x.mu.TryLock() {
+		invariants.Violated("the indexes of table %d are noted without the mutex", t.ID)
+	}
 	note := func(ix *Index) {
 		key := tableIndex{t.ID, ix.ID}
 		if at, known := x.completeAt[key]; ix.State == Public && (!known || t.ModificationTime.Less(at)) {

@@ -132,7 +132,8 @@ func (x *Transaction) ReachAllDatabases() (end func()) {
 	return func() { x.names.AllDatabases = before }
 }
 
-// NewID allocates a descriptor ID or OID that has never been used.
+// NewID allocates a descriptor ID or OID that has never been used. The error is 54000 if the cluster has run out of
+// them.
 func (x *Transaction) NewID(ctx context.Context) (ID, error) { return x.manager.newID(ctx) }
 
 // OnCommit registers f to run after the transaction has committed. Rolling back to an earlier savepoint cancels it.

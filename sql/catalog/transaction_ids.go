@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -115,6 +116,9 @@ func (t *TransactionIDs) Next(ctx context.Context) (uint64, error) {
 		}
 		if patience <= 0 {
 			if id := t.take(); id != 0 {
+				if invariants.Enabled && id < t.floor {
+					invariants.Violated("transaction number %d is below the floor %d", id, t.floor)
+				}
 				t.log.running[id] = true
 				return id, nil
 			}
@@ -156,6 +160,9 @@ func (t *TransactionIDs) wait(ctx context.Context, limit time.Duration) error {
 
 // request starts to reserve a block, unless a request is pending. The caller must hold t.mu.
 func (t *TransactionIDs) request(size uint64) {
+	if invariants.Enabled && t.mu.TryLock() {
+		invariants.Violated("transaction numbers are requested without the mutex")
+	}
 	if t.pending != nil || t.ctx.Err() != nil {
 		return
 	}

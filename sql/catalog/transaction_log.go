@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -101,6 +102,9 @@ func (t *TransactionIDs) SkipTo(ctx context.Context, least uint64) (floor uint64
 
 // discardBelowFloor discards whole blocks, because the floor never lies within one. The caller must hold t.mu.
 func (t *TransactionIDs) discardBelowFloor() {
+	if invariants.Enabled && t.mu.TryLock() {
+		invariants.Violated("transaction numbers are discarded without the mutex")
+	}
 	if t.current.next < t.floor {
 		t.size -= t.current.end - t.current.next // Discarded numbers must not count as demand.
 		t.current.next = t.current.end

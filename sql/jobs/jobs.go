@@ -13,6 +13,8 @@
 // An Operation is a job that a user has started, such as a backup. It also reports its progress, can be paused and
 // canceled (control.go), stores checkpoints of any size (state.go), runs tasks on all nodes (tasks.go), and leaves a
 // record of its outcome.
+//
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn.
 package jobs
 
 import (
@@ -31,6 +33,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -244,7 +247,7 @@ func (r *Registry) Wake() {
 }
 
 // Create stores a job in transaction t and returns its ID. The job can run once t has committed, and the caller should
-// then call Wake.
+// then call Wake. The error is XX000 if the kind has not been registered.
 func (r *Registry) Create(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
 	return r.create(ctx, t, record{Kind: kind}, payload, false)
 }
@@ -288,6 +291,9 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any
 // runs once more afterwards. id must be below 2³², which no other job can be: a constant for a job of which the cluster
 // has only one, or the ID of the object that the job works on.
 func (r *Registry) Ensure(ctx context.Context, id int64, kind string) error {
+	if invariants.Enabled && id >= 1<<32 {
+		invariants.Violated("job %d of kind %s has an ID that Create may choose", id, kind)
+	}
 	created := false
 	err := r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 		j, err := get(ctx, t, key(id), kvpb.LockNone)
@@ -623,6 +629,9 @@ func getWith(
 }
 
 func put(ctx context.Context, t *txn.Txn, j *record) error {
+	if o := j.Operation; invariants.Enabled && o != nil && !o.isConsistent() {
+		invariants.Violated("job %d has the outcome %q and the failure %v", j.ID, o.Outcome, o.Failure)
+	}
 	value, err := json.Marshal(j)
 	if err != nil {
 		return err

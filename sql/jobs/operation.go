@@ -46,6 +46,12 @@ type operationRecord struct {
 	Finished time.Time `json:"finished,omitzero"`
 }
 
+// isConsistent reports whether the record has a Failure exactly if its outcome calls for one.
+func (o *operationRecord) isConsistent() bool {
+	needsFailure := o.Outcome == Failed || o.Outcome == Canceled
+	return needsFailure == (o.Failure != nil)
+}
+
 // Failure is an error in a form that can be stored or sent to another node.
 type Failure struct {
 	Code    string `json:"code"`

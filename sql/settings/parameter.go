@@ -216,7 +216,7 @@ var customSettingName = regexp.MustCompile(
 	`^([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*\.)+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*$`)
 
 // FindForAssignment is like Find, but also accepts any valid name of a custom parameter, because assigning a value
-// creates one.
+// creates one. The error is 42602 if such a name is invalid.
 func FindForAssignment(name string) (*Parameter, error) {
 	p, err := Find(name)
 	switch {

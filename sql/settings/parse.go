@@ -223,7 +223,8 @@ func (p *Parameter) WithoutUnit(value string) string {
 	return formatUnits(roundToEven(n), "")
 }
 
-// Text converts the arguments of a SET statement to the text of one value.
+// Text converts the arguments of a SET statement to the text of one value. The error is 22023 if there are several and
+// the parameter takes only one.
 func Text(p *Parameter, values []parser.Expression) (string, error) {
 	quoted := p.Name == "search_path" || p.Name == "temp_tablespaces"
 	list := quoted || p.Name == "DateStyle" || p.Name == RestrictKinds

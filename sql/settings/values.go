@@ -268,7 +268,7 @@ func readTextSearchConfiguration(text string) (string, error) {
 }
 
 // ReadDateStyle returns the canonical form of a DateStyle value. If text names only the style or only the order, the
-// other is taken from current.
+// other is taken from current. The error is 22023 if the text is invalid.
 func ReadDateStyle(text, current string) (string, error) {
 	style, unchangedOrder, _ := strings.Cut(current, ", ")
 	order := ""

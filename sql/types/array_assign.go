@@ -8,7 +8,7 @@ import (
 
 // AssignElement returns a copy of the array with one element replaced, as in UPDATE … SET a[1] = …. A one-dimensional
 // array grows to reach the subscript and is padded with NULLs. A NULL or empty array becomes an array of that element
-// alone.
+// alone. The error is 2202E if the subscripts do not fit the array, and 54000 if it would become too large.
 func AssignElement(ctx *Context, array Datum, elem *T, subscripts []Datum, value Datum) (Datum, error) {
 	at, err := assignedSubscripts(subscripts)
 	if err != nil {
@@ -47,7 +47,8 @@ func AssignElement(ctx *Context, array Datum, elem *T, subscripts []Datum, value
 }
 
 // AssignSlice returns a copy of the array in which a slice is replaced by the leading elements of source. bounds has
-// the lower and upper bound of each dimension, with nil for an omitted bound. Only one-dimensional arrays can grow.
+// the lower and upper bound of each dimension, with nil for an omitted bound. Only one-dimensional arrays can grow. The
+// error is 2202E if the bounds do not fit the array, and 54000 if it would become too large.
 func AssignSlice(ctx *Context, array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum, error) {
 	if source.Null {
 		return array, nil

@@ -13,12 +13,14 @@ func incompatibleArrays(detail string) error {
 	return e
 }
 
-// AppendElement returns the array with an element added at the end. It treats a NULL array as empty.
+// AppendElement returns the array with an element added at the end. It treats a NULL array as empty. The error is 22000
+// if the array has several dimensions.
 func AppendElement(ctx *Context, element *T, array, e Datum) (Datum, error) {
 	return addElement(ctx, element, array, e, false)
 }
 
-// PrependElement returns the array with an element added at the front. The lower bound does not change.
+// PrependElement returns the array with an element added at the front. The lower bound does not change. The error is
+// 22000 if the array has several dimensions.
 func PrependElement(element *T, e, array Datum) (Datum, error) {
 	return addElement(nil, element, array, e, true)
 }
@@ -106,7 +108,8 @@ func lengthened(a *Array) (Datum, error) {
 	return ArrayOf(a), nil
 }
 
-// ConcatenateArrays joins two arrays along their first dimension. One of them may have one dimension fewer.
+// ConcatenateArrays joins two arrays along their first dimension. One of them may have one dimension fewer. The error
+// is 2202E if their dimensions are incompatible.
 func ConcatenateArrays(element *T, a, b Datum) (Datum, error) {
 	switch {
 	case a.Null:

@@ -118,7 +118,7 @@ func varbitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 }
 
 // CombineBits applies op to the corresponding bits of two bit strings. verb names the operation in the error for
-// strings of different lengths.
+// strings of different lengths, which is 22026.
 func CombineBits(a, b, verb string, op func(x, y byte) byte) (Datum, error) {
 	if len(a) != len(b) {
 		return DNull, pgerror.Newf(pgerror.StringDataLengthMismatch, "cannot %s bit strings of different sizes", verb)

@@ -14,7 +14,8 @@ import (
 // could not convert type uuid to json".
 func UnifyTypes(context string, ts []*T) (*T, error) { return Resolution{}.UnifyTypes(context, ts) }
 
-// UnifyTypes returns the common type of alternatives.
+// UnifyTypes returns the common type of alternatives. The error is 42804 or 42846 if there is none, and 42P21 if
+// explicit collations conflict.
 func (r Resolution) UnifyTypes(context string, ts []*T) (*T, error) {
 	t, err := r.commonType(context, ts)
 	if err != nil {

@@ -330,7 +330,7 @@ func defineFloatConversions() {
 	}
 }
 
-// FloatPower returns a ^ b, with PostgreSQL's errors.
+// FloatPower returns a ^ b. The error is 2201F if the result is undefined or complex, and 22003 if it is out of range.
 func FloatPower(a, b float64) (float64, error) {
 	switch {
 	case math.IsNaN(a):

@@ -19,7 +19,8 @@ func noBinary(t *T, what string) error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "no binary %s function available for type %s", what, t.SQLName)
 }
 
-// AppendBinary appends the binary form of a non-NULL value, as PostgreSQL's send functions write it.
+// AppendBinary appends the binary form of a non-NULL value, as PostgreSQL's send functions write it. The error is 42883
+// if the type has no binary form, and 0A000 if a tid is too large for it.
 func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 	order := binary.BigEndian
 	switch t.OID {

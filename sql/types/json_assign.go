@@ -9,7 +9,7 @@ import (
 
 // AssignJSON returns a copy of a jsonb value with the value at a path replaced, as in UPDATE … SET j['a'][0] = ….
 // Missing containers are created: arrays for integer subscripts and objects for others. A NULL target becomes an array
-// if array is set, and an object otherwise.
+// if array is set, and an object otherwise. The error is 22004 if a subscript is NULL.
 func AssignJSON(ctx *Context, target Datum, array bool, path []Datum, value Datum) (Datum, error) {
 	if err := ctx.Reserve(assignmentBytes(target, path, value)); err != nil {
 		return DNull, err

@@ -85,7 +85,8 @@ func JSONPathExists(ctx *Context, useZone bool, target, path string, vars PathVa
 	return Bool(len(found) > 0), nil
 }
 
-// JSONPathMatch returns the result of a predicate path, or NULL if that is unknown.
+// JSONPathMatch returns the result of a predicate path, or NULL if that is unknown. The error is 22038 if the path does
+// not yield a single Boolean and errors are not suppressed.
 func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
 	found, _, err := QueryJSONPath(ctx, useZone, target, path, PathVariables{JSON: vars}, silent)
 	if err != nil {

@@ -19,7 +19,8 @@ const longText = 256
 // byte instead of one character.
 //
 // Like matches from left to right. After a %, it tries the rest of the pattern at each position. It backtracks only to
-// the last %, because retrying an earlier one cannot produce a new match.
+// the last %, because retrying an earlier one cannot produce a new match. The error is 22025 if it reaches an escape
+// character at the end of the pattern.
 func Like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 	restPattern, restString, back := "", "", false
 	for {

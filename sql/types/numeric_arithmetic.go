@@ -104,7 +104,7 @@ func MultiplyNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 }
 
 // DivideNumeric returns a / b with the scale that PostgreSQL chooses, which gives at least 16 significant digits and is
-// no less than either operand's scale.
+// no less than either operand's scale. The error is 22012 if b is zero.
 func DivideNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	switch {
 	case isNaN(a) || isNaN(b):
@@ -169,7 +169,7 @@ func divisionScale(a, b *apd.Decimal) int64 {
 	return min(scale, decimal.MaxDisplayScale)
 }
 
-// ModuloNumeric returns the remainder of a / b, with a's sign.
+// ModuloNumeric returns the remainder of a / b, with a's sign. The error is 22012 if b is zero.
 func ModuloNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	switch {
 	case isNaN(a) || isNaN(b):
@@ -207,7 +207,8 @@ func isIntegral(d *apd.Decimal) bool {
 	return r.Sign() == 0
 }
 
-// PowerNumeric returns a ^ b with PostgreSQL's choice of scale.
+// PowerNumeric returns a ^ b with PostgreSQL's choice of scale. The error is 2201F if the result is undefined or
+// complex, and 22003 if it is out of range.
 func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	one := apd.New(1, 0)
 	if isNaN(a) || isNaN(b) {

@@ -20,8 +20,8 @@ func (r Resolution) coerces(from, to *T) bool {
 }
 
 // ResolveOperator chooses among the operators defined, which users or extensions have defined, and, if builtIn is set,
-// those of pg_catalog. The Bound for a
-// user-defined operator has a Routine, but the caller must supply its implementation.
+// those of pg_catalog. The Bound for a user-defined operator has a Routine, but the caller must supply its
+// implementation. The error is 42883 if no operator fits, and 42725 if the choice is ambiguous.
 func (r Resolution) ResolveOperator(defined []*Overload, builtIn bool, name string, left, right *T) (*Bound, error) {
 	onlyBuiltIn := builtIn && len(r.Casts) == 0 && len(defined) == 0
 	if onlyBuiltIn && !right.OID.IsOfExtension() && (left == nil || !left.OID.IsOfExtension()) {

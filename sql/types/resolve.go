@@ -49,7 +49,7 @@ func ResolveAmong(functions []*Overload, name string, args []*T, argNames []stri
 	return Resolution{}.ResolveAmong(functions, name, args, argNames, variadic)
 }
 
-// ResolveAmong resolves a function call.
+// ResolveAmong resolves a function call. The error is 42883 if no function fits, and 42725 if the call is ambiguous.
 func (r Resolution) ResolveAmong(
 	functions []*Overload, name string, args []*T, argNames []string, variadic bool,
 ) (*Bound, error) {
@@ -512,7 +512,7 @@ func castAsFunction(name string, from *T) *Bound {
 }
 
 // Rebind rebuilds a Bound that another node has resolved, from the function's or operator's OID and the Bound's
-// argument types and result collation.
+// argument types and result collation. The error is 42883 if this node has no such function.
 func Rebind(oid OID, operator bool, args []*T, result *Collation) (*Bound, error) {
 	find := FunctionByOID
 	if operator {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -105,6 +106,9 @@ func (e *entry) outdatedStrength(v Version) kvpb.LockStrength {
 
 // entryLocked returns the entry of a relation, and adds it if there is none. The caller holds l.mu.
 func (l *Locker) entryLocked(id ID) *entry {
+	if invariants.Enabled && l.mu.TryLock() {
+		invariants.Violated("the locks on relation %d are used without the mutex", id)
+	}
 	for i := range l.entries {
 		if l.entries[i].id == id {
 			return &l.entries[i]

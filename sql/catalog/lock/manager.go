@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
 )
@@ -46,6 +47,9 @@ func (m *Manager) Close() {
 // Begin makes l, which must be the zero value, the Locker of a transaction. The caller must call Locker.End. It
 // supplies the memory, so that a transaction needs no allocation for its locks.
 func (m *Manager) Begin(l *Locker, t *txn.Txn) {
+	if invariants.Enabled && l.manager != nil {
+		invariants.Violated("a Locker is used for a second transaction")
+	}
 	l.manager, l.txn = m, t
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -1,5 +1,7 @@
 package statistics
 
+import "github.com/cairndb/cairn/kv/invariants"
+
 // maxKept bounds how many hashes a distinct counter keeps.
 const maxKept = 8192
 
@@ -23,6 +25,9 @@ func (d *distinct) add(hash uint64, part int32, kept int) {
 		return
 	}
 	p, ok := d.seen[hash]
+	if invariants.Enabled && ok && part < p.last {
+		invariants.Violated("part %d is added after part %d", part, p.last)
+	}
 	if ok && p.last == part {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -31,6 +32,9 @@ func (c *Column) find(v types.Datum) int {
 
 // Equal returns the selectivity of "column = v". v must not be NULL.
 func (c *Column) Equal(v types.Datum) float64 {
+	if invariants.Enabled && v.Null {
+		invariants.Violated("column %d is estimated to equal NULL", c.ID)
+	}
 	if i := c.find(v); i >= 0 {
 		return c.Shares[i]
 	}
@@ -52,6 +56,9 @@ func (c *Column) EqualUnknown() float64 {
 
 // Below returns the selectivity of "column < v", or of "column <= v" if inclusive is set. v must not be NULL.
 func (c *Column) Below(v types.Datum, inclusive bool) float64 {
+	if invariants.Enabled && v.Null {
+		invariants.Violated("column %d is estimated to be below NULL", c.ID)
+	}
 	share := 0.0
 	for i, common := range c.Common {
 		if d := types.Compare(c.Type, common, v); d < 0 || (d == 0 && inclusive) {

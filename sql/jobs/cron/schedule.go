@@ -74,6 +74,7 @@ func Parse(text string) (s Schedule, _ error) {
 }
 
 // ParseRecurrence is like Parse for the dialect of Kubernetes, which backups use. It has "@every 15m" for intervals.
+// The error is 22023 if the text is invalid.
 func ParseRecurrence(text string) (Schedule, error) {
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid recurrence %q", text).
 		WithHint("Use a cron expression in UTC, such as '30 2 * * *', or @hourly, @daily, @weekly or '@every 15m'.")

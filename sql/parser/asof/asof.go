@@ -17,7 +17,8 @@ import (
 // Layout formats a time.Time in UTC so that Parse reads it.
 const Layout = "2006-01-02 15:04:05.999999-07"
 
-// Parse converts a string that contains a number, a timestamp or an interval.
+// Parse converts a string that contains a number, a timestamp or an interval. The error is 22007 if it contains none of
+// them, and otherwise that of At or Ago.
 func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
 	text = strings.TrimSpace(text)
 	if at, ok := ParseDecimal(text); ok {
@@ -34,7 +35,7 @@ func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
 	return Ago(ctx, interval)
 }
 
-// Ago adds a negative interval to the statement timestamp.
+// Ago adds a negative interval to the statement timestamp. The error is 22023 if the interval is not negative.
 func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 	instant, err := datetime.AddIntervalTZ(ctx.Zone(), ctx.StatementTime, interval.Interval())
 	if err != nil {
@@ -56,7 +57,7 @@ func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 }
 
 // At converts a timestamptz to a timestamp, by the calendar of clock unless that is nil. Values that are out of range
-// are clamped.
+// are clamped. The error is 22023 if the clocks have jumped over that time more than once.
 func At(clock *hlc.Clock, micros int64) (hlc.Timestamp, error) {
 	unix := micros + datetime.EpochMicros
 	switch {
@@ -97,7 +98,8 @@ func ParseDecimal(text string) (at hlc.Timestamp, ok bool) {
 	return at, true
 }
 
-// Of converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.
+// Of converts the value of an AS OF SYSTEM TIME operand to a clock timestamp. The error is 42804 if the type is
+// unsuitable, and 22007 or 22023 if the value is.
 func Of(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
 	wrong := func() error {
 		return pgerror.Newf(pgerror.DatatypeMismatch,

@@ -17,6 +17,10 @@
 // Entries do not appear in the order of their positions, so a feed remembers which ones it has delivered above the
 // floor of each stream.
 //
+// # Errors
+//
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn.
+//
 // # Files
 //
 // entry.go defines the keys and values, queue.go writes entries, feed.go and cursor.go read them, listener.go holds

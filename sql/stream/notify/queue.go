@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -159,6 +160,9 @@ func (q *Queue) begin(e *entry) (hlc.Timestamp, error) {
 	}
 	began := q.clock.Now()
 	q.running = append(q.running, began)
+	if invariants.Enabled && !slices.IsSortedFunc(q.running, hlc.Timestamp.Compare) {
+		invariants.Violated("the commit that began at %s is out of order", began)
+	}
 	e.floor = q.running[0]
 	return began, nil
 }

@@ -12,6 +12,8 @@
 // two indexes.
 //
 // The package checks no privileges, and the caller must protect the history that it reads (see Protected).
+//
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn.
 package rowfeed
 
 import (
@@ -25,6 +27,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/retention"
@@ -171,6 +174,9 @@ func (s *Schema) tableOf(key []byte) *Table {
 // Scan visits the next page of the rows that an export reads, and advances the export. Its span must lie within one of
 // Spans, and its timestamp must be s.At.
 func (s *Schema) Scan(ctx context.Context, e *txn.Export, visit func(*Change) error) error {
+	if invariants.Enabled && e.Until != s.At {
+		invariants.Violated("rows at %s are decoded with the schema at %s", e.Until, s.At)
+	}
 	rows, err := s.source.page(ctx, e)
 	for i := 0; err == nil && i < len(rows); i++ {
 		row := &kvpb.Change{Key: rows[i].Key, Value: rows[i].Value, Timestamp: s.At}

@@ -9,6 +9,8 @@
 // names the worker (store.go). A statement that changes the subscription clears that name, and so does a worker that
 // takes over, which supersedes the previous one.
 //
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn.
+//
 // The definition is a catalog.Subscription, which package schemachange maintains. docs/design/subscriptions.md explains
 // the design.
 //

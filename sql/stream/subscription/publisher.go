@@ -121,7 +121,8 @@ func connectSQL(ctx context.Context, d *catalog.Subscription) (*pgx.Conn, error)
 	return conn, publisherError("connect to the publisher", err)
 }
 
-// ListTables returns the tables in the publications of a subscription, and the publications that do not exist.
+// ListTables returns the tables in the publications of a subscription, and the publications that do not exist. The
+// error is 08006 if the request to the publisher fails.
 func ListTables(ctx context.Context, d *catalog.Subscription) (tables []Name, missing []string, _ error) {
 	conn, err := connectSQL(ctx, d)
 	if err != nil {

@@ -173,7 +173,8 @@ func Delete(ctx context.Context, t *txn.Txn, id catalog.ID) error {
 // after which a publisher gives up on a subscriber that has died.
 const dropTimeout = 90 * time.Second
 
-// DropSlot stops the worker of a subscription and drops its slot. The worker resumes if x rolls back.
+// DropSlot stops the worker of a subscription and drops its slot. The worker resumes if x rolls back. The error is
+// 08006 if the publisher cannot be reached.
 func (s *Service) DropSlot(ctx context.Context, x *catalog.Transaction, d *catalog.Subscription) error {
 	p, err := connectPublisher(ctx, d)
 	if err != nil {
@@ -208,7 +209,8 @@ func (s *Service) DropSlot(ctx context.Context, x *catalog.Transaction, d *catal
 // cleanupTimeout limits the work that follows a rollback, which the client cannot cancel.
 const cleanupTimeout = 10 * time.Second
 
-// CreateSlot creates the slot of a new subscription. The slot is dropped again if x rolls back.
+// CreateSlot creates the slot of a new subscription. The slot is dropped again if x rolls back. The error is 08006 if a
+// request to the publisher fails.
 func (s *Service) CreateSlot(ctx context.Context, x *catalog.Transaction, d *catalog.Subscription) error {
 	p, err := connectPublisher(ctx, d)
 	if err != nil {

@@ -34,4 +34,6 @@
 //	vector.go               the interfaces of vector indexes
 //
 // docs/design/indexes.md explains the design.
+//
+// Each function that decodes an entry returns error XX001 if that is damaged.
 package access

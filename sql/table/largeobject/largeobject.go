@@ -3,6 +3,8 @@
 // As in PostgreSQL, the data is divided into pages of 2 KiB. A page that is missing or short stands for zeroes, unless
 // it is the last one, whose end is the end of the object. Package catalog stores the owner and the privileges, and
 // defines the keys. Package sql keeps each session's open descriptors and checks privileges.
+//
+// Besides the errors that it names, a function that reads or writes the store may return those of package txn.
 package largeobject
 
 import (
@@ -11,6 +13,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -59,6 +62,9 @@ func (d Data) Size(ctx context.Context) (int64, error) {
 
 // ReadAt copies the data at an offset into a buffer, which must be filled with zeroes and must not extend beyond Size.
 func (d Data) ReadAt(ctx context.Context, buffer []byte, offset int64) error {
+	if invariants.Enabled && slices.ContainsFunc(buffer, func(b byte) bool { return b != 0 }) {
+		invariants.Violated("a large object is read into a buffer that is not filled with zeroes")
+	}
 	if len(buffer) == 0 {
 		return nil
 	}

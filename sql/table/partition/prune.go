@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
@@ -27,6 +28,9 @@ type Limit struct {
 // partitions are in the order of their bounds, and the default partition comes last.
 func Prune(t *catalog.Table, sets ...[]Span) (ids []catalog.ID, _ error) {
 	p := t.Partitioning
+	if invariants.Enabled && !slices.IsSortedFunc(p.Slots, compareSlots) {
+		invariants.Violated("the slots of table %d are not sorted", t.ID)
+	}
 	runs, withDefault := []run{{0, len(p.Slots)}}, p.Default != 0
 	for _, spans := range sets {
 		var own []run

@@ -28,4 +28,6 @@
 //
 // A Layout describes the encoding of one index. It is immutable and may be shared. Decoders and Pages hold buffers and
 // are not safe for concurrent use.
+//
+// Each function that decodes a key or a value returns error XX001 if that is damaged.
 package rowenc

@@ -137,7 +137,7 @@ func newKeyColumn(t *catalog.Table, c catalog.IndexColumn) keyColumn {
 // Prefix returns the common prefix of the index's keys. The caller must not modify it.
 func (l *Layout) Prefix() []byte { return l.prefix }
 
-// AppendKey appends the key of a row's entry.
+// AppendKey appends the key of a row's entry. The error is 54000 if the key is too long.
 func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 	b, err := l.appendFirstColumn(b, row[l.key[0].ordinal])
 	null := row[l.key[0].ordinal].Null
@@ -283,7 +283,7 @@ func appendWriter(b []byte, writer uint32) []byte {
 }
 
 // AppendValue appends the value of a row's entry, with all columns inline and without xmin. The rows that are stored in
-// a primary index need an Encoder instead.
+// a primary index need an Encoder instead. The error is 54000 if the value is too long.
 func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 	return l.appendValue(b, row, MaxRowBytes)
 }
