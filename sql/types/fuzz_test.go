@@ -12,7 +12,6 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-
 // FuzzParseBinary checks that any binary input is either rejected or can be printed, compared and sent back.
 func FuzzParseBinary(f *testing.F) {
 	for i, typ := range All() {

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 )
 
 // unplainStatements returns one message for each statement or expression in root that hides what it does.
@@ -31,9 +30,6 @@ func unplainStatements(root fs.FS) ([]string, error) {
 	var findings []string
 	for _, file := range files {
 		name := positions.File(file.Pos()).Name()
-		if strings.HasPrefix(name, "sql/") { // Delete this exemption when sql/ has been rewritten.
-			continue
-		}
 		for n := range ast.Preorder(file) {
 			if advice := adviceOn(n, name, steps); advice != "" {
 				findings = append(findings, fmt.Sprintf("%s: %s", positions.Position(n.Pos()), advice))
