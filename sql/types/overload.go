@@ -116,6 +116,8 @@ type Overload struct {
 	// OrderedDistinct names an aggregate that replaces this one in a call with both DISTINCT and ORDER BY, and removes
 	// duplicates itself. Such a call may then sort by expressions that are not arguments.
 	OrderedDistinct string
+	// Unlisted is set for a function that pg_proc omits, because it has neither an OID nor declared types.
+	Unlisted bool
 
 	// UserDefined is set for a function that CREATE FUNCTION has defined. It has no implementation of its own, and its
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.

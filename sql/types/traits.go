@@ -89,8 +89,6 @@ const (
 	CastsToText
 	// FillsRows is for a function that computes the fields of a row type, and leaves their domains unchecked.
 	FillsRows
-	// Unlisted is for a function that pg_proc omits, because it has neither an OID nor declared types.
-	Unlisted
 
 	// IgnoresOrder is for an aggregate whose result does not depend on the order of its rows, except for rounding and
 	// for the choice among equal values.

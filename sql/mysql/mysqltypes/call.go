@@ -160,7 +160,7 @@ func register(names, parameters string, result func([]*types.T) *types.T, o type
 	parameters, repeats := strings.CutSuffix(parameters, "*")
 	required, optional, _ := strings.Cut(parameters, "|")
 	letters := required + optional
-	o.Return, o.Traits = types.Any, o.Traits|types.Unlisted
+	o.Return, o.Unlisted = types.Any, true
 	o.ReturnType = func(arguments []*types.T) (*types.T, error) { return result(arguments), nil }
 	o.ParameterType = func(i int) *types.T {
 		if letters == "" {

@@ -62,7 +62,7 @@ func (s *Scan) Functions() ([]*catalog.Function, error) {
 // that the query may want. A lookup column that is restricted must hold the OIDs or the names of functions.
 func (s *Scan) BuiltInFunctions() (functions []*catalog.Function, _ error) {
 	for _, o := range types.AllFunctions() {
-		if o.Traits&types.Unlisted != 0 || !s.wantsFunction(o) {
+		if o.Unlisted || !s.wantsFunction(o) {
 			continue
 		}
 		f, err := catalog.BuiltInFunction(s.Ctx, s.Resolver, o)
