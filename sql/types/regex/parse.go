@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -161,7 +162,7 @@ func (p *parser) parse(pattern string) (*node, *pgerror.Error) {
 		}
 		all := &node{kind: sequence}
 		for _, r := range pattern {
-			all.parts = append(all.parts, character(r))
+			all.parts = append(all.parts, p.character(r))
 		}
 		return all, nil
 	}
@@ -173,10 +174,23 @@ func (p *parser) parse(pattern string) (*node, *pgerror.Error) {
 	return root, err
 }
 
-func character(r rune) *node {
+func (p *parser) character(r rune) *node {
 	n := &node{kind: characters}
-	n.class.add(r, r)
+	p.addCharacter(&n.class, r)
 	return n
+}
+
+// addCharacter adds a single character to a class. If case is ignored, PostgreSQL replaces a character by its uppercase
+// and lowercase forms, so a titlecase letter such as ǅ, which is neither, does not match itself.
+func (p *parser) addCharacter(c *class, r rune) {
+	if p.options.IgnoreCase && p.options.Letters.HasUnicodeClasses() {
+		if upper, lower := unicode.ToUpper(r), unicode.ToLower(r); upper != r && lower != r {
+			c.add(upper, upper)
+			c.add(lower, lower)
+			return
+		}
+	}
+	c.add(r, r)
 }
 
 // embeddedOptions consumes (?xyz) at the start of a pattern.
@@ -460,7 +474,7 @@ func (p *parser) atom() (*node, *pgerror.Error) {
 		return n, nil
 	}
 	p.at += size
-	return character(r), nil
+	return p.character(r), nil
 }
 
 func (p *parser) anchor(text, line condition) *node {
@@ -560,7 +574,7 @@ func (p *parser) escape() (*node, *pgerror.Error) {
 		return nil, invalid(`invalid escape \ sequence`)
 	}
 	p.at += size
-	return character(r), nil
+	return p.character(r), nil
 }
 
 func (p *parser) reference(number int) (*node, *pgerror.Error) {
@@ -691,6 +705,7 @@ func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 	if p.text[p.at] == '-' && !first && (p.at+1 >= len(p.text) || p.text[p.at+1] != ']') {
 		return invalid("invalid character range")
 	}
+	isCollatingElement := strings.HasPrefix(p.text[p.at:], "[.") // PostgreSQL treats it as a range.
 	low, err := p.bracketCharacter()
 	if err != nil {
 		return err
@@ -704,6 +719,9 @@ func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 		if high < low {
 			return invalid("invalid character range")
 		}
+	} else if !isCollatingElement {
+		p.addCharacter(c, low)
+		return nil
 	}
 	c.add(low, high)
 	return nil
