@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/cockroachdb/apd/v3"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/json"
@@ -301,6 +303,9 @@ func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types
 				return variables, err
 			}
 			t, value = types.Numeric, number
+		}
+		if t.OID == types.NumericOID && !value.Null && value.Decimal().Form != apd.Finite { // JSON has no such number.
+			return variables, pgerror.New(pgerror.FeatureNotSupported, "NaN or infinity in PASSING is not supported")
 		}
 		usedTypes, used = append(usedTypes, ts[i], t), append(used, pairs[i], value)
 		delete(variables.Datetimes, name)

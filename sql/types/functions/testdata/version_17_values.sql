@@ -25,6 +25,10 @@ SELECT JSON_VALUE('null', '$t' PASSING timestamptz '2020-01-02 03:04+02' AS t),
   JSON_QUERY('["2020-01-01", "2021-01-01"]', '$[*] ? (@.date() > $d)' PASSING date '2020-06-01' AS d);
 --> json_value | json_query
 --> 2020-01-02 01:04:00+00 | "2021-01-01"
+SELECT JSON_VALUE('null', '$x.type()' PASSING float8 'NaN' AS x);
+--> ERROR 0A000: NaN or infinity in PASSING is not supported
+SELECT JSON_EXISTS('1', '$ ? (@ < $x)' PASSING numeric 'Infinity' AS x);
+--> ERROR 0A000: NaN or infinity in PASSING is not supported
 CREATE EXTENSION ltree;
 --> CREATE EXTENSION
 CREATE TABLE paths AS SELECT 'a-b.c'::ltree AS p;
