@@ -378,30 +378,44 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 	return common.OrCollation(standard), nil
 }
 
-// resultCollatedAs is CollatedAs for the result of an expression. A name keeps its own collation, and does not take the
-// default one.
-func (t *T) resultCollatedAs(common *T) *T {
-	if t.isName() && common.Collation.IsDefault() && !common.ExplicitCollation {
+// resultCollatedAs returns t as the result of an expression whose inputs have a common collation. A name keeps its own
+// collation if no input has any.
+func (t *T) resultCollatedAs(common *T, inputs ...*T) *T {
+	if t.isName() && !common.ExplicitCollation && !slices.ContainsFunc(inputs, (*T).IsCollatable) {
 		return t
 	}
 	return t.CollatedAs(common)
 }
 
-// CastResult returns the type of an explicit cast, which keeps the collation of its operand.
+// collationInput returns the type whose collation an input contributes to an expression that converts it to the type
+// to. An untyped literal without a COLLATE clause has the collation of the type that it gets, which is C for a name.
+func collationInput(input, to *T) *T {
+	switch {
+	case input.OID != UnknownOID || input.ExplicitCollation || !to.IsCollatable():
+		return input
+	case to.isName():
+		return Name
+	}
+	return Text
+}
+
+// CastResult returns the type of an explicit cast, which keeps the collation of its operand unless the target, such as
+// a domain, has its own.
 func (r Resolution) CastResult(from, to *T) *T {
-	if !to.IsCollatable() || !to.Collation.IsDefault() {
+	isDomainOfName := to.isName() && to.HasDomain() && to.Collation == nil
+	if !to.IsCollatable() || !to.Collation.IsDefault() || to.ExplicitCollation || isDomainOfName {
 		return to
 	}
 	common, _ := r.commonCollation([]*T{from}) // One collation cannot conflict.
-	return to.resultCollatedAs(common)
+	return to.resultCollatedAs(common, from)
 }
 
-// collate assigns the common collation of the actual argument types to a call's arguments and result.
-func (b *Bound) collate(r Resolution, actual []*T) error {
-	if !slices.ContainsFunc(actual, (*T).hasCollation) && (r.Collation == nil || !b.involvesStrings()) {
+// collate assigns the common collation of its inputs (see collationInput) to a call's arguments and result.
+func (b *Bound) collate(r Resolution, inputs []*T) error {
+	if !slices.ContainsFunc(inputs, (*T).hasCollation) && (r.Collation == nil || !b.involvesStrings()) {
 		return nil
 	}
-	common, err := r.commonCollation(actual)
+	common, err := r.commonCollation(inputs)
 	if err != nil {
 		return err
 	}
@@ -417,7 +431,7 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 			b.Args[i] = t.OrCollation(r.Collation)
 		}
 	}
-	b.Return = b.Return.resultCollatedAs(common).OrCollation(r.Collation)
+	b.Return = b.Return.resultCollatedAs(common, inputs...).OrCollation(r.Collation)
 	return b.refuseNondeterministic(common.Collation)
 }
 

@@ -28,11 +28,15 @@ func (r Resolution) UnifyTypes(context string, ts []*T) (*T, error) {
 		slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
 		t = Record
 	}
-	collated, err := r.commonCollation(ts)
+	inputs := make([]*T, len(ts))
+	for i, u := range ts {
+		inputs[i] = collationInput(u, t)
+	}
+	collated, err := r.commonCollation(inputs)
 	if err != nil {
 		return nil, err
 	}
-	return t.WithDialect(nil).resultCollatedAs(collated), nil
+	return t.WithDialect(nil).resultCollatedAs(collated, inputs...), nil
 }
 
 func sameShape(t, u *T) bool {

@@ -59,7 +59,7 @@ func (r Resolution) ResolveAmong(
 		matching = []*candidate{exact}
 	} else {
 		if len(args) == 1 && !variadic && !hasNames(argNames) {
-			if b := castAsFunction(name, args[0]); b != nil {
+			if b := r.castAsFunction(name, args[0]); b != nil {
 				return b, nil
 			}
 		}
@@ -487,11 +487,12 @@ func (r Resolution) resolveOperator(operators []*Overload, name string, args []*
 }
 
 // castAsFunction resolves a call such as float8(x) as a cast, if no function matches exactly.
-func castAsFunction(name string, from *T) *Bound {
+func (r Resolution) castAsFunction(name string, from *T) *Bound {
 	to, ok := typesByName[name]
 	if !ok || to.IsPseudo() {
 		return nil
 	}
+	result := r.CastResult(from, to)
 	if from.OID == UnknownOID { // The literal is parsed as the target type.
 		from = to
 	}
@@ -508,7 +509,7 @@ func castAsFunction(name string, from *T) *Bound {
 	}
 	o := &Overload{Name: name, Args: []*T{from}, Return: to, Volatility: cast.Volatility, OrderedSetArgs: -1}
 	eval := func(ctx *Context, args []Datum) (Datum, error) { return cast.Eval(ctx, args[0]) }
-	return &Bound{Overload: o, Args: []*T{from}, Return: to, Eval: eval}
+	return &Bound{Overload: o, Args: []*T{from}, Return: result, Eval: eval}
 }
 
 // Rebind rebuilds a Bound that another node has resolved, from the function's or operator's OID and the Bound's

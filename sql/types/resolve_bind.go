@@ -2,6 +2,7 @@ package types
 
 import (
 	"cmp"
+	"slices"
 )
 
 // bind builds the Bound for the chosen candidate.
@@ -36,6 +37,10 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 			b.Args[i] = args[i]
 		}
 	}
+	inputs := slices.Clone(args)
+	for i, t := range b.Args {
+		inputs[i] = collationInput(args[i], t)
+	}
 	addDefaults(b, c)
 	if o.ReturnType != nil {
 		t, err := o.ReturnType(b.Args)
@@ -50,7 +55,7 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		}
 		b.Return = RecordOf(fields)
 	}
-	if err := b.collate(c.resolution, args); err != nil {
+	if err := b.collate(c.resolution, inputs); err != nil {
 		return nil, err
 	}
 	addEvaluation(b, c)

@@ -139,7 +139,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 			}
 			to := &parser.TypeName{Position: e.Position, Names: e.Names}
 			if t, missing := b.typeName(to); missing == nil && (isUnknown(values[0]) || t.OID == values[0].Type().OID) {
-				return b.explicitCast(values[0], t, e.Position)
+				return b.explicitCast(values[0], castTarget(e.Arguments[0], values[0], t), e.Position)
 			}
 		}
 		return nil, err

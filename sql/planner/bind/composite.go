@@ -44,7 +44,11 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 			own := target
 			from := elements[i].Type()
 			if (from.IsCollatable() || from.ExplicitCollation) && target.IsCollatable() {
-				own = b.castResult(elements[i], target)
+				if target.HasDomain() {
+					own = b.builtInResolution().CastResult(from, castTarget(e.Elements[i], elements[i], target))
+				} else {
+					own = b.castResult(elements[i], target)
+				}
 			}
 			x, err := b.mustCoerce(elements[i], own, types.ExplicitCast, at[i])
 			if err != nil {
@@ -53,7 +57,11 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 			elements[i] = x
 		}
 		// Like any cast, this one keeps the collation of its operands.
-		hasOwn := func(x plan.Scalar) bool { return x.Type().IsCollatable() && !x.Type().Collation.IsDefault() }
+		hasOwn := func(x plan.Scalar) bool {
+			t := x.Type()
+			replacesThatOfName := t.Collation != nil && want.Collation == nil
+			return t.IsCollatable() && (!t.Collation.IsDefault() || t.ExplicitCollation || replacesThatOfName)
+		}
 		if slices.ContainsFunc(elements, hasOwn) {
 			unified, t, err := b.unify("ARRAY", elements, at)
 			if err != nil {

@@ -158,6 +158,10 @@ var informationSchemaConstraints = map[string]struct {
 	"yes_or_no":       {"yes_or_no_check", func(d types.Datum) bool { return d.S == "YES" || d.S == "NO" }},
 }
 
+func isSQLIdentifier(name *parser.TypeName) bool {
+	return slices.Equal(name.Names, []string{catalog.InformationSchemaName, "sql_identifier"})
+}
+
 // asInformationSchemaDomain checks the result of a cast if it names a domain of information_schema, which typeName
 // has replaced by its base type.
 func (b *binder) asInformationSchemaDomain(v plan.Scalar, name *parser.TypeName) (plan.Scalar, error) {

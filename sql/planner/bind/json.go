@@ -68,10 +68,25 @@ func (b *binder) resolveJSON(
 	name := types.SQLJSONPrefix + keyword
 	arguments, bound, err := b.resolveCall(name,
 		&parser.Call{Position: e.Position, Names: []string{name}, BuiltIn: true}, values, at)
+	if keyword == "json_serialize" && result == nil {
+		result = types.Text
+	}
 	if err == nil && result != nil {
-		bound.SetReturn(result.OrCollation(b.Collation))
+		bound.SetReturn(b.collatedJSONResult(e.JSON.Keyword, bound, result))
 	}
 	return arguments, bound, err
+}
+
+// collatedJSONResult gives the result of an SQL/JSON construct its collation. As in PostgreSQL, that of the arguments
+// is kept by the constructors and the query functions, but not by the aggregates and JSON_SERIALIZE.
+func (b *binder) collatedJSONResult(keyword string, bound *types.Bound, result *types.T) *types.T {
+	if jsonQueryTypes[keyword] != nil || keyword == "json_object" || keyword == "json_array" {
+		// The resolution of the call has given all strings their common collation.
+		if i := slices.IndexFunc(bound.Args, (*types.T).IsCollatable); i >= 0 {
+			result = b.builtInResolution().CastResult(bound.Args[i], result)
+		}
+	}
+	return result.OrCollation(b.Collation)
 }
 
 // holdsJSON reports whether the values of a type can be JSON text.
@@ -182,7 +197,11 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 		d.withoutCast(a[jsonPath])
 		separator := " PASSING "
 		for i := jsonPassing; i+1 < len(a); i += 2 {
-			if name, ok := a[i].(*plan.Constant); ok {
+			variable := a[i]
+			if cast, ok := variable.(*plan.Cast); ok { // It has been given the collation of the values.
+				variable = cast.Input
+			}
+			if name, ok := variable.(*plan.Constant); ok {
 				d.text(separator)
 				d.expression(a[i+1], true)
 				d.text(" AS " + types.QuoteIdentifier(name.Value.S))

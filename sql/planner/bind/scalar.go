@@ -450,10 +450,37 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	}
 	b.builtInCastsOnly = b.stored != nil
 	defer func() { b.builtInCastsOnly = false }()
-	if x, err = b.explicitCast(x, t, at); err != nil {
+	if x, err = b.explicitCast(x, castTarget(e.Argument, x, t), at); err != nil {
 		return nil, err
 	}
+	if isSQLIdentifier(e.Type) && x.Type().CollationOID() != types.Name.CollationOID() && !endsInCollate(e.Argument) {
+		// Unlike the name that stands for it, this domain imposes its collation.
+		x = b.withCollation(x, x.Type().WithCollation(types.CCollation, false))
+	}
 	return b.asInformationSchemaDomain(x, e.Type)
+}
+
+// castTarget returns the type to which a cast to t converts x, which is written as operand. PostgreSQL applies the
+// COLLATE clause of an operand after the cast, where it prevails over the collation of a domain. An explicit collation
+// from deeper within the operand does not.
+func castTarget(operand parser.Expression, x plan.Scalar, t *types.T) *types.T {
+	if !t.HasDomain() || !x.Type().ExplicitCollation {
+		return t
+	}
+	// The cast of an array constructor is applied to its elements, unless the domain is one over the whole array.
+	if _, isArray := operand.(*parser.Array); endsInCollate(operand) || (isArray && t.Domain == 0) {
+		return t.CollatedAs(x.Type())
+	}
+	return t
+}
+
+// endsInCollate reports whether e is a COLLATE clause, possibly within casts.
+func endsInCollate(e parser.Expression) bool {
+	if cast, ok := e.(*parser.Cast); ok {
+		return endsInCollate(cast.Argument)
+	}
+	_, ok := e.(*parser.Collate)
+	return ok
 }
 
 func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (plan.Scalar, error) {

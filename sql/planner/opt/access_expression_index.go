@@ -11,9 +11,15 @@ import (
 // and each partial-index predicate as a hidden column whose Computed field holds its SQL text.
 
 // indexExpression binds the index expression or predicate id over the columns of a scan. It returns nil if the scan
-// does not read all columns that the expression uses.
+// does not read all columns that the expression uses, or if the keys are in another order than the expression's values
+// because an earlier release derived another collation for it.
 func (o *optimizer) indexExpression(scan *plan.Scan, id catalog.ColumnID) plan.Scalar {
-	return o.expressionOver(scan, scan.Table.Column(id))
+	column := scan.Table.Column(id)
+	value := o.expressionOver(scan, column)
+	if value != nil && column.Type.IsCollatable() && !value.Type().CollatesLike(column.Type) {
+		return nil
+	}
+	return value
 }
 
 // expressionOver is indexExpression for any computed column, which may be nil.

@@ -162,14 +162,46 @@ func TestDerivedCollations(t *testing.T) {
 		}
 		for _, value := range split("X || Y¦coalesce(X, Y)¦greatest(X, Y)¦nullif(X, Y || 'b')¦(ARRAY[X, Y])[1]¦" +
 			"CASE WHEN d = 'a' THEN X ELSE Y END¦(ARRAY[X, Y]::text[])[1]¦(ARRAY[X, Y]::name[])[1]¦" +
+			"coalesce(X::name, Y::name)¦coalesce(X::name, 'a')¦text(X) || Y¦JSON_ARRAY(X, Y RETURNING text)¦" +
 			"(ARRAY[X, Y]::varchar(2)[])[1]¦(ARRAY[[X], [Y]]::text[])[1][1]¦(ARRAY[X] || ARRAY[Y])[1]") {
 			sources = append(sources, "(SELECT "+value+" AS k FROM kinds) s")
 		}
 		kinds := strings.Fields("d v c vc n")
 		for _, choice := range combinations("", 1000, [][]string{sources, kinds, kinds}) {
 			replace := strings.NewReplacer("X", choice[1], "Y", choice[2]).Replace
-			c.compare("SELECT k < 'B' FROM "+operands.ReplaceAllStringFunc(choice[0], replace), 1)
+			c.compare("SELECT k < 'B', k < 'B'::text FROM "+operands.ReplaceAllStringFunc(choice[0], replace), 1)
 		}
+	})
+}
+
+// TestCollationsOfConversions shows the collation that each kind of conversion gives its operand, also within a view.
+func TestCollationsOfConversions(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.execute(`CREATE DOMAIN plain AS text; CREATE DOMAIN bytewise AS text COLLATE "C";
+			CREATE DOMAIN english AS text COLLATE "en-x-icu"; CREATE DOMAIN label AS name;
+			CREATE TABLE kinds (d text, v varchar(3), c text COLLATE "C", n name);
+			INSERT INTO kinds VALUES ('a', 'a', 'a', 'a')`)
+		conversions := split(`text(§)¦name(§)¦bpchar(§)¦(§)::name¦(§)::plain¦(§)::english¦(§)::label¦` +
+			`(§)::bytewise::english¦lower(§)::english¦(ARRAY[§]::name[])[1]¦(ARRAY[§, 'a']::name[])[1]¦` +
+			`(ARRAY[§]::english[])[1]¦(ARRAY[§]::plain[])[1]¦JSON_OBJECT('a': § RETURNING text)¦` +
+			`(§)::information_schema.sql_identifier¦` +
+			`JSON_VALUE('1', '$x' PASSING (§)::text AS x)¦JSON_SERIALIZE('"' || § || '"')`)
+		values := split(`d¦v¦c¦n¦'a'¦d COLLATE "C"¦v COLLATE "default"¦'a' COLLATE "C"`)
+		for _, choice := range combinations("", 1000, [][]string{conversions, values}) {
+			x := strings.ReplaceAll(choice[0], "§", choice[1])
+			query := fmt.Sprintf("SELECT collation for (%s), %[1]s < 'B' AS less FROM kinds", x)
+			c.compare(query, 1)
+			c.execute("DROP VIEW IF EXISTS v; CREATE VIEW v AS " + query)
+			c.compare("TABLE v -- "+x, 1)
+		}
+	})
+}
+
+// TestTitlecaseInPatterns ignores the case of a letter that is neither its own uppercase nor its own lowercase form.
+func TestTitlecaseInPatterns(t *testing.T) {
+	inLocales(t, locales[:1], func(c *comparison, _ bool) {
+		c.compare("SELECT $1::text ~* $2, $1 ~ $2", 100, split("Ǆ¦ǅ¦ǆ¦ᾈ¦ᾀ"),
+			split("Ǆ¦ǅ¦ǆ¦ᾈ¦[ǅ]¦[^ǅ]¦[ǅ-ǅ]¦[[.ǅ.]]¦[[=ǅ=]]¦***=ǅ¦(?i)ǅ"))
 	})
 }
 
