@@ -211,7 +211,7 @@ func (s *Session) Bind(portalName, statementName []byte, a *client.BindArguments
 	return err
 }
 
-// bindInterruptibly calls Bind so that statement_timeout and cancel requests can interrupt the parsing of
+// bindInterruptibly calls portal.Set.Bind so that statement_timeout and cancel requests can interrupt the parsing of
 // parameter values. If the values are short, it skips the cost of that setup, because parsing them cannot take long. An
 // error fails the transaction.
 func (s *Session) bindInterruptibly(portalName []byte, p *statement.Prepared, a *client.BindArguments) error {

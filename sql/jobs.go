@@ -28,7 +28,8 @@ var jobSettings = []client.StartupSetting{
 }
 
 // connectJob opens the session of a job, which the end of ctx terminates. No role logs in. The session has only the
-// privileges of PUBLIC and can run no routine, except after Guard.WorkFor and inside Guard.RestrictTo.
+// privileges of PUBLIC and can run no routine, except after privilege.Guard.WorkFor and inside
+// privilege.Guard.RestrictTo.
 func (s *Server) connectJob(
 	ctx context.Context, l feature.Login, connection client.Connection,
 ) (_ *Session, close func(), _ error) {

@@ -129,8 +129,8 @@ func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 }
 
 // beginRequest begins the work for a protocol message. It sets the statement timestamp, updates pg_stat_activity and
-// starts the statement timeout. Cancel requests cancel the returned context. A client's request must call AwaitTurn
-// before it does any work.
+// starts the statement timeout. Cancel requests cancel the returned context. A client's request must call
+// throttle.Gate.AwaitTurn before it does any work.
 func (s *Session) beginRequest(text string) context.Context {
 	s.server.statements.Add(1)
 	now := s.server.now()

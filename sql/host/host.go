@@ -145,10 +145,10 @@ func (i inspectedSession) BindContext(ctx context.Context, r catalog.Resolver) *
 	return i.host.Planner.BindContext(ctx, r, "", nil)
 }
 
-// CurrentDatabase implements types.SessionFunctions.
+// CurrentDatabase implements types.ConnectionFunctions.
 func (h *Host) CurrentDatabase() string { return h.Request.Database }
 
-// SearchPath implements types.SessionFunctions.
+// SearchPath implements types.ConnectionFunctions.
 func (h *Host) SearchPath(ctx context.Context, withImplicit bool) ([]string, error) {
 	h.Tx.Open()
 	schemas, err := h.Tx.Catalog.SearchPath(ctx)
@@ -174,16 +174,16 @@ func (h *Host) SearchPath(ctx context.Context, withImplicit bool) ([]string, err
 	return list, nil
 }
 
-// BackendPID implements types.SessionFunctions.
+// BackendPID implements types.ConnectionFunctions.
 func (h *Host) BackendPID() int32 { return h.OwnActivity.PID }
 
-// Version implements types.SessionFunctions.
+// Version implements types.ConnectionFunctions.
 func (h *Host) Version() string {
 	return "PostgreSQL " + h.Types.Version.String() + " (Cairn " + h.Server.Version + ") on " +
 		runtime.GOARCH + "-" + runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
 }
 
-// FollowerReadTimestamp implements types.SessionFunctions.
+// FollowerReadTimestamp implements types.ConnectionFunctions.
 func (h *Host) FollowerReadTimestamp(statement int64) int64 {
 	if h.Server.FollowerReadAge == nil {
 		return statement - 1 // AS OF SYSTEM TIME requires a time in the past.
@@ -191,30 +191,30 @@ func (h *Host) FollowerReadTimestamp(statement int64) int64 {
 	return statement - h.Server.FollowerReadAge().Microseconds()
 }
 
-// ServerStartTime implements types.SessionFunctions.
+// ServerStartTime implements types.ConnectionFunctions.
 func (h *Host) ServerStartTime() int64 { return h.Server.Started }
 
-// SettingsLoadTime implements types.SessionFunctions.
+// SettingsLoadTime implements types.ConnectionFunctions.
 func (h *Host) SettingsLoadTime() int64 { return h.Server.Started }
 
-// ClientAddress implements types.SessionFunctions.
+// ClientAddress implements types.ConnectionFunctions.
 func (h *Host) ClientAddress() netip.AddrPort { return h.Request.ClientAddress }
 
-// ServerAddress implements types.SessionFunctions.
+// ServerAddress implements types.ConnectionFunctions.
 func (h *Host) ServerAddress() netip.AddrPort { return h.Request.ServerAddress }
 
-// CurrentQuery implements types.SessionFunctions.
+// CurrentQuery implements types.ConnectionFunctions.
 func (h *Host) CurrentQuery() string { return h.Statements.Query }
 
-// Notice implements types.SessionFunctions.
+// Notice implements types.ConnectionFunctions.
 func (h *Host) Notice(severity, code, message string) {
 	h.Notices.Send(severity, pgerror.New(code, message))
 }
 
-// SystemUser implements types.SessionFunctions.
+// SystemUser implements types.ConnectionFunctions.
 func (h *Host) SystemUser() string { return h.Request.SystemUser }
 
-// TemporaryBytes implements types.SessionFunctions.
+// TemporaryBytes implements types.ConnectionFunctions.
 func (h *Host) TemporaryBytes() int64 {
 	if h.Env.Disk == nil {
 		return 0
@@ -234,7 +234,7 @@ func (h *Host) Expression(
 	return h.Settings.PrintedSQL(h.Inspector.Expression(ctx, stored, relation, pretty))
 }
 
-// RowSecurityActive implements types.SessionFunctions.
+// RowSecurityActive implements types.ConnectionFunctions.
 func (h *Host) RowSecurityActive(ctx context.Context, table types.OID) (bool, error) {
 	rights, err := h.Guard.Rights(ctx)
 	if err != nil {
@@ -245,7 +245,7 @@ func (h *Host) RowSecurityActive(ctx context.Context, table types.OID) (bool, er
 	return ok && rights.SubjectToRowSecurity(t), err
 }
 
-// AssumeSize implements types.SessionFunctions.
+// AssumeSize implements types.ConnectionFunctions.
 func (h *Host) AssumeSize(
 	ctx context.Context, schema, table string, rows float64, pages int64,
 ) (bool, error) {

@@ -36,7 +36,7 @@ func (lo *LargeObjects) useLargeObjects(ctx context.Context, function string) er
 	return lo.Tx.OpenSchema(ctx)
 }
 
-// CreateLargeObject implements types.SessionFunctions.
+// CreateLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) CreateLargeObject(ctx context.Context, wanted types.OID) (types.OID, error) {
 	if err := lo.useLargeObjects(ctx, "lo_create()"); err != nil {
 		return 0, err
@@ -66,7 +66,7 @@ func (lo *LargeObjects) CreateLargeObject(ctx context.Context, wanted types.OID)
 	}
 }
 
-// UnlinkLargeObject implements types.SessionFunctions.
+// UnlinkLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) UnlinkLargeObject(ctx context.Context, oid types.OID) error {
 	if err := lo.useLargeObjects(ctx, "lo_unlink()"); err != nil {
 		return err
@@ -91,7 +91,7 @@ func (lo *LargeObjects) UnlinkLargeObject(ctx context.Context, oid types.OID) er
 	return lo.Tx.Catalog.DropLargeObject(ctx, o)
 }
 
-// OpenLargeObject implements types.SessionFunctions.
+// OpenLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) OpenLargeObject(ctx context.Context, oid types.OID, writable bool) (int, error) {
 	function, lock, needed := "", kvpb.LockNone, []catalog.Privileges{catalog.MaySelect}
 	if writable {
@@ -132,7 +132,7 @@ func (lo *LargeObjects) OpenLargeObject(ctx context.Context, oid types.OID, writ
 	return descriptor, nil
 }
 
-// CloseLargeObject implements types.SessionFunctions.
+// CloseLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) CloseLargeObject(descriptor int) error {
 	_, err := lo.Tx.LargeObjects.Get(descriptor, false)
 	if err == nil {
@@ -141,9 +141,10 @@ func (lo *LargeObjects) CloseLargeObject(descriptor int) error {
 	return err
 }
 
-// SeekLargeObject implements types.SessionFunctions.
-func (lo *LargeObjects) SeekLargeObject(ctx context.Context, descriptor int, offset int64, whence int) (int64,
-	error) {
+// SeekLargeObject implements types.LargeObjectFunctions.
+func (lo *LargeObjects) SeekLargeObject(
+	ctx context.Context, descriptor int, offset int64, whence int,
+) (int64, error) {
 	o, err := lo.Tx.LargeObjects.Get(descriptor, false)
 	if err != nil {
 		return 0, err
@@ -167,7 +168,7 @@ func (lo *LargeObjects) SeekLargeObject(ctx context.Context, descriptor int, off
 	return o.Position, nil
 }
 
-// ReadLargeObject implements types.SessionFunctions.
+// ReadLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) ReadLargeObject(ctx *types.Context, descriptor int, limit int64) ([]byte, error) {
 	o, err := lo.Tx.LargeObjects.Get(descriptor, false)
 	if err != nil {
@@ -194,7 +195,7 @@ func (lo *LargeObjects) ReadLargeObject(ctx *types.Context, descriptor int, limi
 	return buffer, nil
 }
 
-// WriteLargeObject implements types.SessionFunctions.
+// WriteLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) WriteLargeObject(ctx context.Context, descriptor int, data string) error {
 	o, err := lo.Tx.WritableLargeObject(descriptor, "lowrite()")
 	if err != nil {
@@ -211,7 +212,7 @@ func (lo *LargeObjects) WriteLargeObject(ctx context.Context, descriptor int, da
 	return nil
 }
 
-// TruncateLargeObject implements types.SessionFunctions.
+// TruncateLargeObject implements types.LargeObjectFunctions.
 func (lo *LargeObjects) TruncateLargeObject(ctx context.Context, descriptor int, size int64) error {
 	o, err := lo.Tx.WritableLargeObject(descriptor, "lo_truncate()")
 	if err != nil {

@@ -32,7 +32,7 @@ func (sf *Sequences) lockSequence(ctx context.Context, id types.OID) (*catalog.S
 	return q, err
 }
 
-// NextValue implements types.SessionFunctions.
+// NextValue implements types.SequenceFunctions.
 func (sf *Sequences) NextValue(ctx context.Context, sequence types.OID, call types.Call) (int64, error) {
 	q, err := sf.lockSequence(ctx, sequence)
 	if err != nil {
@@ -44,7 +44,7 @@ func (sf *Sequences) NextValue(ctx context.Context, sequence types.OID, call typ
 	return sf.next(ctx, q, call)
 }
 
-// NextIdentity implements types.SessionFunctions.
+// NextIdentity implements types.SequenceFunctions.
 func (sf *Sequences) NextIdentity(ctx context.Context, sequence types.OID, call types.Call) (int64, error) {
 	q, err := sf.lockSequence(ctx, sequence)
 	if err != nil {
@@ -63,7 +63,7 @@ func (sf *Sequences) next(ctx context.Context, q *catalog.Sequence, call types.C
 	return sf.Sequences.Next(ctx, q, call, sf.Tx.KV.NewestSeen())
 }
 
-// CurrentValue implements types.SessionFunctions.
+// CurrentValue implements types.SequenceFunctions.
 func (sf *Sequences) CurrentValue(ctx context.Context, sequence types.OID) (int64, error) {
 	q, err := sf.permittedSequence(ctx, sequence, catalog.MayUse|catalog.MaySelect)
 	if err != nil {
@@ -72,7 +72,7 @@ func (sf *Sequences) CurrentValue(ctx context.Context, sequence types.OID) (int6
 	return sf.Sequences.Current(q)
 }
 
-// SetValue implements types.SessionFunctions.
+// SetValue implements types.SequenceFunctions.
 func (sf *Sequences) SetValue(ctx context.Context, sequence types.OID, value int64, called bool) error {
 	q, err := sf.lockSequence(ctx, sequence)
 	if err != nil {
@@ -87,7 +87,7 @@ func (sf *Sequences) SetValue(ctx context.Context, sequence types.OID, value int
 	return sf.Sequences.Set(ctx, q, value, called)
 }
 
-// LastValue implements types.SessionFunctions.
+// LastValue implements types.SequenceFunctions.
 func (sf *Sequences) LastValue(ctx context.Context) (int64, error) {
 	id, err := sf.Sequences.Last()
 	if err != nil {
@@ -100,7 +100,7 @@ func (sf *Sequences) LastValue(ctx context.Context) (int64, error) {
 	return value, err
 }
 
-// SequenceParameters implements types.SessionFunctions.
+// SequenceParameters implements types.SequenceFunctions.
 func (sf *Sequences) SequenceParameters(
 	ctx context.Context, sequence types.OID,
 ) (types.SequenceParameters, error) {
@@ -114,7 +114,7 @@ func (sf *Sequences) SequenceParameters(
 	}, nil
 }
 
-// LastSequenceValue implements types.SessionFunctions.
+// LastSequenceValue implements types.SequenceFunctions.
 func (sf *Sequences) LastSequenceValue(ctx context.Context, sequence types.OID) (int64, bool, error) {
 	q, err := sf.Guard.Sequence(ctx, sequence)
 	if err != nil {
@@ -123,7 +123,7 @@ func (sf *Sequences) LastSequenceValue(ctx context.Context, sequence types.OID) 
 	return sf.Sequences.Stored(ctx, q)
 }
 
-// RequireSequenceAccess implements types.SessionFunctions.
+// RequireSequenceAccess implements types.SequenceFunctions.
 func (sf *Sequences) RequireSequenceAccess(ctx context.Context, sequence types.OID) error {
 	_, err := sf.permittedSequence(ctx, sequence, catalog.MayUse|catalog.MaySelect)
 	return err

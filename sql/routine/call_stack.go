@@ -87,7 +87,7 @@ type routineFrame struct {
 	// mayCommit is set if the routine can end the transaction. lendsCommit is set while it runs a CALL or DO that
 	// inherits this right.
 	mayCommit, lendsCommit bool
-	// activity is the index of the routine's own frame in notices.
+	// activity is the index of the routine's own frame in Runner.Notices.
 	activity int
 }
 

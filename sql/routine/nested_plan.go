@@ -221,7 +221,7 @@ func (p *nestedPlan) putRun(e *planRun) {
 }
 
 // customPlan returns the operators of a plan for the current values of the variables, or those of the generic plan if
-// that is good enough. See sessionPlanner.customPlan.
+// that is good enough. See statement.Set.CustomPlan.
 func (n *nestedStatement) customPlan(
 	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables, e *planRun,
 ) (*exec.Prepared, error) {

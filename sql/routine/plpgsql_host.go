@@ -130,7 +130,7 @@ func (h routineHost) CloseCursor(name string) error {
 	return err
 }
 
-// TypeByName implements types.SessionFunctions.
+// TypeByName implements types.RoutineFunctions.
 func (rn *Runner) TypeByName(ctx context.Context, name string) (*types.T, error) {
 	host := routineHost{rn}
 	statements, err := host.Parse(ctx, "SELECT CAST(NULL AS "+name+"\n)")
@@ -153,7 +153,7 @@ func (rn *Runner) TypeByName(ctx context.Context, name string) (*types.T, error)
 	return nil, pgerror.Newf(pgerror.Syntax, "invalid type name \"%s\"", name)
 }
 
-// DomainViolation implements types.SessionFunctions.
+// DomainViolation implements types.RoutineFunctions.
 func (rn *Runner) DomainViolation(ctx context.Context, t *types.T, d types.Datum) (*pgerror.Error, error) {
 	rn.Scope.CallAuthor = "" // The domain's owner has written the calls in its constraints.
 	check, _, err := rn.Planner.DomainCheck(ctx, t)

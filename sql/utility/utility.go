@@ -41,6 +41,36 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
+// Runner runs the statements that do not go through the planner.
+type Runner struct {
+	Cluster       *transaction.Cluster
+	DB            *txn.DB
+	Request       *client.Request
+	Types         *types.Context
+	Notices       *client.Notices
+	Activity      *activity.Activity
+	Advisory      *advisory.Locks
+	Settings      *scope.Settings
+	Scope         *scope.Scope
+	Tx            *transaction.Transaction
+	Guard         *privilege.Guard
+	Audit         *auditor.Auditor
+	Notifications *listen.Channels
+	Env           *execution.Environment
+	Planner       *planning.Planner
+	Statements    *statement.Set
+	Portals       *portal.Set
+	Control       *control.Control
+	Retrier       *control.Retrier
+	Parameters    *parameter.Editor
+	Routines      *routine.Runner
+	DDL           *ddl.Changer
+	Copier        *copier.Copier
+	Dialect       dialect.Hooks
+	Features      feature.Session
+	Sequences     *catalog.SequenceState
+}
+
 func named(name string, err error) (client.CommandTag, error) {
 	return client.CommandTag{Name: name}, err
 }
@@ -174,38 +204,8 @@ func (u *Runner) queryWithin(ctx context.Context, p *statement.Prepared, paramet
 	}
 }
 
-// Runner runs the statements that do not go through the planner.
-type Runner struct {
-	Cluster       *transaction.Cluster
-	DB            *txn.DB
-	Request       *client.Request
-	Types         *types.Context
-	Notices       *client.Notices
-	Activity      *activity.Activity
-	Advisory      *advisory.Locks
-	Settings      *scope.Settings
-	Scope         *scope.Scope
-	Tx            *transaction.Transaction
-	Guard         *privilege.Guard
-	Audit         *auditor.Auditor
-	Notifications *listen.Channels
-	Env           *execution.Environment
-	Planner       *planning.Planner
-	Statements    *statement.Set
-	Portals       *portal.Set
-	Control       *control.Control
-	Retrier       *control.Retrier
-	Parameters    *parameter.Editor
-	Routines      *routine.Runner
-	DDL           *ddl.Changer
-	Copier        *copier.Copier
-	Dialect       dialect.Hooks
-	Features      feature.Session
-	Sequences     *catalog.SequenceState
-}
-
 // isRetrySafe reports whether a rewind undoes everything that a utility statement does by itself. Such a statement
-// calls PreventRetry in the cases that are exceptions.
+// calls transaction.Transaction.PreventRetry in the cases that are exceptions.
 func isRetrySafe(n parser.Node) bool {
 	switch n := n.(type) {
 	case *parser.Transaction:

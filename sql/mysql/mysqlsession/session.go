@@ -30,7 +30,7 @@ import (
 type session struct {
 	host.DialectParts
 
-	// language is the last result of the method syntax, which would otherwise allocate.
+	// language is the last result of Syntax, which would otherwise allocate.
 	language    dialect.Language
 	parser      mysqlparser.Parser
 	variables   variables
@@ -45,6 +45,15 @@ type session struct {
 	marked    bool
 	// lockedTables is set if LOCK TABLES began the transaction.
 	lockedTables bool
+}
+
+var _ mysqltypes.Session = (*session)(nil)
+
+// Open returns the dialect's part of a new session.
+func Open(parts host.DialectParts) dialect.Hooks {
+	m := &session{DialectParts: parts}
+	m.notInserted, parts.Types.Warn = m.inserts.notInserted, m.diagnostics.warn
+	return m
 }
 
 // active reports whether the session is in MySQL mode.
@@ -73,7 +82,7 @@ func (m *session) Discard() {
 	m.variables, m.inserts, m.Tx.NextModes = variables{}, inserts{}, nil
 }
 
-// Mark returns the values of LAST_INSERT_ID() and ROW_COUNT(), which rewind restores for a retry.
+// Mark returns the values of LAST_INSERT_ID() and ROW_COUNT(), which Rewind restores for a retry.
 func (m *session) Mark() dialect.Mark {
 	return dialect.Mark{LastID: m.inserts.lastID, RowCount: m.inserts.rowCount}
 }
@@ -230,12 +239,3 @@ func (m *session) runUse(ctx context.Context, n *parser.Use) error {
 	}
 	return nil
 }
-
-// Open returns the dialect's part of a new session.
-func Open(parts host.DialectParts) dialect.Hooks {
-	m := &session{DialectParts: parts}
-	m.notInserted, parts.Types.Warn = m.inserts.notInserted, m.diagnostics.warn
-	return m
-}
-
-var _ mysqltypes.Session = (*session)(nil)

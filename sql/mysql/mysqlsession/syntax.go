@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/dialect"
 )
 
-// language implements language for an sql_mode.
+// language implements dialect.Language for an sql_mode.
 type language mysqltypes.Mode
 
 func (l language) KeyPrefix() string { return string([]byte{0, 'm', byte(l), byte(l >> 8)}) }

@@ -29,10 +29,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Activity is the part of a session that other goroutines use: the cancellation of its statements, and the state that
-// pg_stat_activity, pg_locks and importers of snapshots see. Its methods are safe for concurrent use.
+// Activity is the shared state of one session. Its methods are safe for concurrent use, unless they say otherwise.
 //
-// Only the session's goroutine changes ctx and QueryStart, so it may read them without the mutex.
+// Only the session's goroutine changes Ctx and QueryStart, so it may read them without the mutex.
 type Activity struct {
 	Clock    *hlc.Clock
 	Node     kvpb.NodeID
@@ -43,7 +42,7 @@ type Activity struct {
 	// PID is the process ID. It is set before other goroutines can see the session.
 	PID int32
 
-	// txn and catalog belong to the open transaction. txn is nil if there is none.
+	// txn and Catalog belong to the open transaction. txn is nil if there is none.
 	txn     atomic.Pointer[txn.Txn]
 	Catalog atomic.Pointer[catalog.Transaction]
 	// XID is the number that the open transaction has for pg_current_xact_id and xmin, or 0.
@@ -54,7 +53,7 @@ type Activity struct {
 	Waits querystats.Waits
 	// AwaitsAdmission is set while the running statement is in the queue of admission control.
 	AwaitsAdmission atomic.Bool
-	// AwaitsTicket is set while it waits because its role is running too many. meter charges its processor time.
+	// AwaitsTicket is set while it waits because its role is running too many. Meter charges its processor time.
 	AwaitsTicket atomic.Bool
 	Meter        rolebudget.Meter
 	// Admitted is the timestamptz at which the session's last wait for admission or for a ticket ended.
@@ -205,6 +204,11 @@ func (a *Activity) CancelStatement() {
 	}
 }
 
+// nodeOutOfMemory is the cause with which the backstop cancels a statement.
+var nodeOutOfMemory = pgerror.New(pgerror.OutOfMemory, "out of memory").
+	WithDetail("The statement was canceled because its node was about to reach its memory limit.").
+	WithHint("Try again, or use smaller values.")
+
 // DescribeForBackstop describes the running statement, without its charge. It returns false if there is none, or if
 // that has not been admitted yet. now is a timestamptz.
 func (a *Activity) DescribeForBackstop(now int64) (s backstop.Statement, running bool) {
@@ -271,6 +275,17 @@ func (a *Activity) SetApplicationName(name string) {
 	defer a.mu.Unlock()
 	a.applicationName = name
 }
+
+// A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only
+// the exporting session, and the importing session asks that session's node for the timestamp. As in PostgreSQL, an
+// identifier therefore stops working when the exporting transaction ends, and a client cannot forge one to read at a
+// time of its choice.
+
+// SnapshotIDFormat prints the process ID of the exporting session, a random number and a serial number.
+const SnapshotIDFormat = "%08X-%08X-%d"
+
+// maxExportedSnapshots limits the memory for a transaction's exported snapshots.
+const maxExportedSnapshots = 1000
 
 // ExportSnapshot publishes a snapshot and returns its identifier. It returns error 54000 if there are too many.
 func (a *Activity) ExportSnapshot(snapshot peer.ExportedSnapshot) (string, error) {
@@ -419,19 +434,3 @@ func (a *Activity) LimitTransactions(limit time.Duration) {
 
 // Now returns the present time as a timestamptz.
 func (a *Activity) Now() int64 { return datetime.TimestampOf(a.Clock.TimeOfDay()) }
-
-// nodeOutOfMemory is the cause with which the backstop cancels a statement.
-var nodeOutOfMemory = pgerror.New(pgerror.OutOfMemory, "out of memory").
-	WithDetail("The statement was canceled because its node was about to reach its memory limit.").
-	WithHint("Try again, or use smaller values.")
-
-// A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only
-// the exporting session, and the importing session asks that session's node for the timestamp. As in PostgreSQL, an
-// identifier therefore stops working when the exporting transaction ends, and a client cannot forge one to read at a
-// time of its choice.
-
-// SnapshotIDFormat prints the process ID of the exporting session, a random number and a serial number.
-const SnapshotIDFormat = "%08X-%08X-%d"
-
-// maxExportedSnapshots limits the memory for a transaction's exported snapshots.
-const maxExportedSnapshots = 1000

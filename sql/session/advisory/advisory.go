@@ -52,6 +52,9 @@ type acquisition struct {
 	serial      int64
 }
 
+// lockBytes estimates the size of an advisory lock.
+const lockBytes = 1024
+
 // acquisitionBytes is the memory of an acquisition, with the spare capacity of its slice.
 const acquisitionBytes = 64
 
@@ -257,6 +260,3 @@ func (a *Locks) Describe() (holder kvpb.TxnID, locks []catalog.AdvisoryLock) {
 	})
 	return a.kvLocks.Transaction(), locks
 }
-
-// lockBytes estimates the size of an advisory lock.
-const lockBytes = 1024

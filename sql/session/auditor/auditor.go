@@ -116,7 +116,7 @@ func (a *Auditor) AuditedMembers(t *catalog.Table, kind catalog.Access) []*catal
 	return a.Tx.Catalog.AuditedMembers(t, kind)
 }
 
-// AuditAccess implements catalog.SessionState.
+// AuditAccess is RecordAccess for the running statement. An access to statistics also counts for the table's members.
 func (a *Auditor) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 	if kind == catalog.StatisticsAccess {
 		for _, member := range a.AuditedMembers(t, kind) {

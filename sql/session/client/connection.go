@@ -90,6 +90,15 @@ type Rows struct {
 	Query interface{ ReleaseOutput() error }
 }
 
+// Release must be called before Connection.Rows sends buffered rows to the client. If it returns an error, the rows
+// must stay in the buffer, and Connection.Rows must return the error.
+func (r *Rows) Release() error {
+	if r.Query == nil {
+		return nil
+	}
+	return r.Query.ReleaseOutput()
+}
+
 // Format returns the format of column i: 0 for text or 1 for binary.
 func (r *Rows) Format(i int) int16 { return FormatOf(r.Formats, i) }
 
@@ -128,13 +137,4 @@ type Description struct {
 	// ColumnsFailed is set if the accompanying error concerns only the columns. The connection then still describes the
 	// parameters before it reports the error.
 	ColumnsFailed bool
-}
-
-// Release must be called before Connection.Rows sends buffered rows to the client. If it returns an error, the rows
-// must stay in the buffer, and Connection.Rows must return the error.
-func (r *Rows) Release() error {
-	if r.Query == nil {
-		return nil
-	}
-	return r.Query.ReleaseOutput()
 }

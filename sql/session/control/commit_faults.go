@@ -27,8 +27,8 @@ func (f CommitFault) clientError() error {
 	return e.WithDetail("The failure was injected by a test.")
 }
 
-// commitWithFaults is commit with TakeFault. It spares transactions that write nothing,
-// because drivers and pools run those on their own.
+// commitWithFaults is Commit with TakeFault. It spares transactions that write nothing, because drivers and pools run
+// those on their own.
 func (ctl *Control) commitWithFaults(ctx context.Context) error {
 	take, writes := ctl.TakeFault, false
 	err := ctl.CommitBy(ctx, func(ctx context.Context) error {

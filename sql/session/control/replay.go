@@ -49,11 +49,11 @@ type Step struct {
 	Prepared *statement.Prepared
 	// Query is the query string of a statement of the simple protocol, and "" in the extended protocol.
 	Query string
-	// Parameters, formats and limit come from the Bind and Execute messages.
+	// Parameters, Formats and Limit come from the Bind and Execute messages.
 	Parameters []types.Datum
 	Formats    []int16
 	Limit      int64
-	// output is a copy of the statement's result, which lies between the client.Connection.Mark positions begin and
+	// output is a copy of the statement's result, which lies between the client.Connection.Mark positions Begin and
 	// end.
 	output     []byte
 	Begin, end int64
@@ -111,7 +111,7 @@ func copyInto[T any](storage *[]T, values []T) []T {
 	return (*storage)[len(*storage)-len(values):]
 }
 
-// Record logs a statement that has just completed, and whose output begins at step.begin.
+// Record logs a statement that has just completed, and whose output begins at step.Begin.
 func (rt *Retrier) Record(step Step) {
 	ctl := rt.Control
 	log := &ctl.replay

@@ -22,8 +22,8 @@ import (
 //
 // A retry undoes more than a rollback does, because the client has asked for each effect only once. An effect that
 // rewind cannot undo must call transaction.Transaction.PreventRetry. That happens by default for volatile built-in
-// functions (types.Overload.PreventsRetry) and for utility statements. A test fails for a field that has not been
-// classified.
+// functions (types.Overload.PreventsRetry) and for utility statements. TestSessionStateIsClassified in package sql
+// fails for a field that has not been classified.
 
 // markKind is a set of flags that say how a mark will be used. Without any, the mark is a savepoint.
 type markKind uint8

@@ -30,6 +30,9 @@ func (ctl *Control) RunSavepoint(name string) error {
 	return nil
 }
 
+// savepointBytes estimates the size of a savepoint, without its name.
+const savepointBytes = 768
+
 // noMark stands for the savepoint before the first one. It is never modified.
 var noMark Mark
 
@@ -149,6 +152,3 @@ func (ctl *Control) DropSavepoint(p *Savepoint) {
 	ctl.Account.Release(&p.bytes)
 	*p = Savepoint{}
 }
-
-// savepointBytes estimates the size of a savepoint, without its name.
-const savepointBytes = 768

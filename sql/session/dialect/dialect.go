@@ -44,7 +44,7 @@ type Hooks interface {
 	Syntax() Syntax
 	// ParseSmall parses a query string that is too short to need memory accounting.
 	ParseSmall(text string, s Syntax) ([]parser.Statement, error)
-	// Variable and list implement the fields of bind.Context with these names.
+	// Variable and List implement the fields of bind.Context with these names.
 	Variable(*parser.Variable) (types.Datum, *types.T, error)
 	List(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
 
@@ -68,7 +68,7 @@ type Hooks interface {
 	// RecordError notes the error of a statement, and returns it in the form that the client sees.
 	RecordError(*pgerror.Error) *pgerror.Error
 
-	// Mark returns the state that rewind restores for a retry.
+	// Mark returns the state that Rewind restores for a retry.
 	Mark() Mark
 	Rewind(Mark)
 	// DefersModes reports whether SET TRANSACTION would now apply to the next transaction.

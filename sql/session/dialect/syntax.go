@@ -69,12 +69,15 @@ func SwitchLength(text string) int {
 	return 0
 }
 
+// MaxRecordedText is the length in bytes at which the statistics and the log cut a statement or a plan.
+const MaxRecordedText = 8 << 10
+
 // Redact returns the beginning of a statement in a form that is safe to log.
 func (d Syntax) Redact(text string) string {
 	return d.RedactWith(postgres.Redactor{Text: text, MaxBytes: MaxRecordedText})
 }
 
-// RedactWith is like redact with the text and the options of r.
+// RedactWith is like Redact with the text and the options of r.
 func (d Syntax) RedactWith(r postgres.Redactor) string {
 	d.Normalize(&postgres.Normalizer{Text: r.Text, Divert: r.Add})
 	return r.String()
@@ -88,6 +91,3 @@ func (d Syntax) Normalize(n *postgres.Normalizer) {
 		d.Other.Normalize(n)
 	}
 }
-
-// MaxRecordedText is the length in bytes at which the statistics and the log cut a statement or a plan.
-const MaxRecordedText = 8 << 10

@@ -14,7 +14,7 @@ type Output struct {
 	Env      *Environment
 	Describe bool // set in the simple protocol, where a RowDescription precedes the rows
 	Formats  []int16
-	// If stores is set, the rows are collected in stored instead of being sent. stored is nil until there is a row.
+	// If Stores is set, the rows are collected in Stored instead of being sent. Stored is nil until there is a row.
 	Stores        bool
 	Stored        *exec.RowList
 	StoredColumns []plan.ResultColumn

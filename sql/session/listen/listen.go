@@ -30,7 +30,10 @@ const (
 	catchUpTimeout = time.Second
 )
 
-// Channels is a session's state for LISTEN and NOTIFY. Package notify carries notifications between sessions.
+// channelBytes estimates the size of a channel of LISTEN, with its name.
+const channelBytes = 512
+
+// Channels is a session's state for LISTEN and NOTIFY.
 type Channels struct {
 	DB       *txn.DB
 	Peers    *peer.Cluster
@@ -45,7 +48,7 @@ type Channels struct {
 	Database uint32
 
 	// channels maps the channels on which the session listens to numbers that give their order. Each is charged with
-	// channelBytes. listener is nil if there are none, except during a commit.
+	// channelBytes. Listener is nil if there are none, except during a commit.
 	channels map[string]int64
 	serial   int64
 	Listener *notify.Listener
@@ -160,7 +163,7 @@ func (n *Channels) Run(l *parser.Listen) (string, error) {
 	}
 }
 
-// Notify implements types.SessionFunctions.
+// Notify implements types.NotificationFunctions.
 func (n *Channels) Notify(channel, payload string) error {
 	switch {
 	case channel == "":
@@ -190,14 +193,14 @@ func (n *Channels) Notify(channel, payload string) error {
 	return nil
 }
 
-// ListeningChannels implements types.SessionFunctions.
+// ListeningChannels implements types.NotificationFunctions.
 func (n *Channels) ListeningChannels() []string {
 	channels := n.channels
 	byAge := func(a, b string) int { return cmp.Compare(channels[a], channels[b]) }
 	return slices.SortedFunc(maps.Keys(channels), byAge)
 }
 
-// NotificationQueueUsage implements types.SessionFunctions.
+// NotificationQueueUsage implements types.NotificationFunctions.
 func (n *Channels) NotificationQueueUsage(ctx context.Context) float64 {
 	return n.Peers.AskAll(ctx, &peer.Request{QueueUsage: true}).QueueUsage
 }
@@ -267,13 +270,10 @@ func (n *Channels) commitAndNotify(ctx context.Context) error {
 // HasPending reports whether the transaction has notifications to send.
 func (n *Channels) HasPending() bool { return len(n.pending) > 0 }
 
-// CatchUp waits briefly until listener has all notifications that were committed before the call. The session must
+// CatchUp waits briefly until Listener has all notifications that were committed before the call. The session must
 // listen on a channel.
 func (n *Channels) CatchUp() {
 	ctx, cancel := context.WithTimeout(n.Activity.Ctx, catchUpTimeout)
 	defer cancel()
 	_ = n.Listener.CatchUp(ctx)
 }
-
-// channelBytes estimates the size of a channel of LISTEN, with its name.
-const channelBytes = 512

@@ -64,7 +64,7 @@ type observation struct {
 	tracked            bool
 	Plan               *plan.Plan            // nil for most utility statements
 	finishTrace        func(TracedStatement) // nil unless the statement is traced
-	// Rows is the result of an Execute message, and suspended is its call if the portal has further rows.
+	// Rows is the result of an Execute message, and Suspended is its call if the portal has further rows.
 	Rows      int64
 	Suspended *Call
 }

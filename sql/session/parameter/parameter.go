@@ -382,7 +382,7 @@ func (ed *Editor) ReportChanges(report func(name, value string)) {
 	ed.Activity.SetApplicationName(ed.Settings.Current.ApplicationName)
 }
 
-// Setting implements types.SessionFunctions.
+// Setting implements types.SettingFunctions.
 func (ed *Editor) Setting(_ context.Context, name string) (string, bool) {
 	g, err := ed.Settings.Find(name)
 	if err != nil {
@@ -391,7 +391,7 @@ func (ed *Editor) Setting(_ context.Context, name string) (string, bool) {
 	return ed.Show(g), true
 }
 
-// SetSetting implements types.SessionFunctions.
+// SetSetting implements types.SettingFunctions.
 func (ed *Editor) SetSetting(_ context.Context, name string, value types.Datum, local bool) (string, error) {
 	g, err := settings.FindForAssignment(name)
 	if err != nil {

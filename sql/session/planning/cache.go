@@ -21,10 +21,23 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// MaxCachedText is the length in bytes of the longest query string whose syntax tree and plan are cached.
+const MaxCachedText = parser.SmallText
+
 // Cache holds the plans and the stored expressions that the sessions of a node share. It is safe for concurrent use.
 type Cache struct {
 	plans       cache.Cache[planKey, *Cached]
 	expressions cache.Cache[string, parser.Expression]
+}
+
+// planKey is the key of the node's plan cache.
+type planKey struct {
+	text    string
+	dialect dialect.Syntax
+	names   scope.Binding
+	types   string
+	// rechecks is Cached.rechecks.
+	rechecks bool
 }
 
 // Cached is an entry of the plan cache: a plan and the conditions under which it is valid. Sessions share it, so
@@ -35,14 +48,14 @@ type Cached struct {
 
 	Plan *plan.Plan
 	lockedRelations
-	// footprint keeps the plan valid beyond plan.Epoch while only other relations change. It may be nil.
+	// footprint keeps the plan valid beyond Plan.Epoch while only other relations change. It may be nil.
 	footprint *catalog.Footprint
 	// Call is set for a CALL statement, whose plan computes the procedure's arguments.
 	Call *bind.ProcedureCall
 	// Uses lists the tables that the plan writes or locks rows in.
 	Uses []catalog.TableUse
 	// Names is the name resolution context in which the plan was bound, and settings holds the values that the settings
-	// in plan.Settings had.
+	// in Plan.Settings had.
 	Names    scope.Binding
 	settings []string
 	// sameAsGeneric counts the consecutive custom plans that were identical to this generic plan.
@@ -194,30 +207,6 @@ func typesKey(list []*types.T) string {
 	}
 	return b.String()
 }
-
-// planKey is the key of the node's plan cache.
-type planKey struct {
-	text    string
-	dialect dialect.Syntax
-	names   scope.Binding
-	types   string
-	// rechecks is Cached.rechecks.
-	rechecks bool
-}
-
-// The statement cache and auto-parameterization.
-//
-// Clients of the simple protocol send the same statements repeatedly with different literals. Such queries have the
-// same fingerprint, and share one syntax tree, plan and set of operators:
-//
-//	UPDATE t SET v = v + 3 WHERE k = 17 ─┐
-//	UPDATE t SET v = v + 4 WHERE k = 18 ─┴─ UPDATE t SET v = v + ␀i WHERE k = ␀i → tree, plan, operators
-//
-// A literal is either open or fixed. An open literal becomes a parameter, so the plan is valid for all its values. A
-// literal on which binding or planning may depend is fixed, which means that it is part of the cache key.
-
-// MaxCachedText is the length in bytes of the longest query string whose syntax tree and plan are cached.
-const MaxCachedText = parser.SmallText
 
 // parseExpression parses an expression that the catalog stores as text, such as a default or a check constraint.
 func (pl *Planner) parseExpression(text string) (parser.Expression, error) {

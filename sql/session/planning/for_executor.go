@@ -27,8 +27,9 @@ func (pl *Planner) BoundExpression(
 }
 
 // BoundTriggerCondition binds the WHEN condition of a trigger for the executor.
-func (pl *Planner) BoundTriggerCondition(ctx context.Context, t *catalog.Table,
-	stored catalog.StoredSQL) (plan.Scalar, error) {
+func (pl *Planner) BoundTriggerCondition(
+	ctx context.Context, t *catalog.Table, stored catalog.StoredSQL,
+) (plan.Scalar, error) {
 	return bind.StoredTriggerCondition(pl.BindContext(ctx, pl.Tx.Catalog, "", nil), t, stored)
 }
 

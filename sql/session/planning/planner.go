@@ -57,14 +57,14 @@ type Planner struct {
 // Request says what to plan.
 type Request struct {
 	Node parser.Node
-	// Source is the statement that contains node, and supplies the text and the hints. It is empty for an internal
+	// Source is the statement that contains Node, and supplies the text and the hints. It is empty for an internal
 	// statement.
 	Source *Source
 	// Types holds the types of the parameters. A missing or nil one is inferred.
 	Types []*types.T
 	// Values holds the values of the parameters for a custom plan, and is nil for a generic plan.
 	Values []types.Datum
-	// Open lists the literals to be auto-parameterized, and literals is as in bind.Context. Both may be nil.
+	// Open lists the literals to be auto-parameterized, and Literals is as in bind.Context. Both may be nil.
 	Open     map[*parser.Constant]int
 	Literals map[plan.Literal]types.Datum
 }

@@ -58,7 +58,7 @@ type Portal struct {
 	sent     int64 // rows returned by all runs
 	affected int64
 	command  client.CommandTag // without the row count
-	// running is set while the portal's statement runs, and failed once a run has ended in an error.
+	// running is set while the portal's statement runs, and Failed once a run has ended in an error.
 	running, Failed bool
 
 	// Limited is set if the client fetches the rows in parts, with a row limit in Execute. optimistic is set if the
@@ -78,8 +78,7 @@ type Portal struct {
 	// utility statement, which may commit.
 	Held bool
 
-	// statementBytes is the memory size of the portal's prepared statement. bytes is the memory charged for
-	// the portal.
+	// statementBytes is the memory size of the portal's prepared statement. bytes is the memory charged for the portal.
 	statementBytes, bytes int64
 }
 
@@ -181,6 +180,9 @@ func (ps *Set) Find(name []byte) (*Portal, error) {
 	}
 	return nil, pgerror.Newf(pgerror.InvalidCursorName, "portal \"%s\" does not exist", name)
 }
+
+// portalBytes estimates the size of a portal, without its strings and values.
+const portalBytes = 1024
 
 // charge charges the current memory use of a portal that outlives the current protocol message.
 func (ps *Set) charge(p *Portal) error {
@@ -332,9 +334,6 @@ func (ps *Set) AfterExecute(p *Portal, err error) error {
 	}
 	return err
 }
-
-// portalBytes estimates the size of a portal, without its strings and values.
-const portalBytes = 1024
 
 // Shown returns the rows of pg_cursors.
 func (ps *Set) Shown() []catalog.Cursor {

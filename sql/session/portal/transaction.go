@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Latest returns the serial number of the latest portal, for CloseSince and fail.
+// Latest returns the serial number of the latest portal, for CloseSince and Fail.
 func (ps *Set) Latest() int64 { return ps.serial }
 
 // CloseSince closes the portals of the transaction that were created after the one with the given serial number. Zero

@@ -11,7 +11,7 @@ import (
 // relations, sequences, schemas and routines that it names. Every other check sees only JobRole.
 //
 // A routine inherits the sponsor only if a superuser owns it and has also written the call, which the binder reports
-// through Sponsor. A call that nothing reports loses the sponsor, so an omission denies access.
+// through bind.JobSession.Sponsor. A call that nothing reports loses the sponsor, so an omission denies access.
 
 // assume makes a role the current user. Apart from SECURITY DEFINER, it is the only way in which a job gets rights.
 func (gd *Guard) assume(role string) {

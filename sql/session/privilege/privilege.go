@@ -39,12 +39,12 @@ func (gd *Guard) Deferring(trigger bool) (role string, allowed bool) {
 	return cmp.Or(a.Sponsor(), a.Acting), allowed
 }
 
-// Rights implements catalog.SessionState. It returns the rights of the current user.
+// Rights returns the rights of the current user.
 func (gd *Guard) Rights(ctx context.Context) (*catalog.Rights, error) {
 	return gd.RightsOf(ctx, gd.Scope.CurrentUser())
 }
 
-// RightsOf returns the rights of a role, or of StatementUser if role is empty.
+// RightsOf returns the rights of a role, or of scope.Scope.StatementUser if role is empty.
 func (gd *Guard) RightsOf(ctx context.Context, role string) (*catalog.Rights, error) {
 	gd.Tx.Open()
 	if role == "" {
@@ -53,7 +53,7 @@ func (gd *Guard) RightsOf(ctx context.Context, role string) (*catalog.Rights, er
 	return gd.Tx.Catalog.Rights(ctx, role)
 }
 
-// Require returns error 42501 unless CallUser has at least one of the given privileges on an object.
+// Require returns error 42501 unless scope.Scope.CallUser has at least one of the given privileges on an object.
 func (gd *Guard) Require(ctx context.Context, d catalog.Descriptor, anyOf catalog.Privileges) error {
 	return gd.RequireOf(ctx, gd.Scope.CallUser(), d, anyOf)
 }
@@ -94,13 +94,13 @@ func (gd *Guard) RequireAllowed(ctx context.Context, setting, action string) err
 			types.QuoteIdentifier(gd.Scope.SessionUser()), setting)
 }
 
-// IsSuperuser implements bind.JobSession.
+// IsSuperuser reports whether the role with a name is a superuser.
 func (gd *Guard) IsSuperuser(role string) bool {
 	gd.Tx.Open()
 	return gd.Tx.Catalog.IsSuperuser(role)
 }
 
-// StatementRights implements catalog.SessionState.
+// StatementRights returns the rights that apply to the objects which the running statement names.
 func (gd *Guard) StatementRights(ctx context.Context) (*catalog.Rights, error) {
 	return gd.RightsOf(ctx, "")
 }

@@ -11,14 +11,14 @@ import (
 // Authority is the part of a statement's state that overrides the session's user. The zero value means that code runs
 // as that user.
 type Authority struct {
-	// Acting is the role whose privileges apply in place of the user's, or "". definer is set if it is the owner of a
+	// Acting is the role whose privileges apply in place of the user's, or "". Definer is set if it is the owner of a
 	// SECURITY DEFINER routine.
 	Acting  string
 	Definer bool
 	// Invoker is the role that has called the innermost SECURITY DEFINER routine, or "".
 	Invoker string
-	// RestrictedTo is the role of the innermost security-restricted operation, or "". isolated is set if that
-	// operation must not see the session's temporary schema. See host.maintenance.RestrictTo.
+	// RestrictedTo is the role of the innermost security-restricted operation, or "". Isolated is set if that operation
+	// must not see the session's temporary schema. See privilege.Guard.RestrictTo.
 	RestrictedTo string
 	Isolated     bool
 	// Barred is set while no routine may run, because a job or a maintenance statement has not named the owner on
@@ -29,7 +29,7 @@ type Authority struct {
 	Borrowed bool
 	// Sponsored is set in a job if RestrictedTo is a superuser, for whom catalog.JobRole acts. See package privilege.
 	Sponsored bool
-	// InBuiltInDefiner is set while the rights of acting come from a SECURITY DEFINER routine of a built-in extension.
+	// InBuiltInDefiner is set while the rights of Acting come from a SECURITY DEFINER routine of a built-in extension.
 	InBuiltInDefiner bool
 	// Steered is set below a trigger whose arguments may direct dynamic SQL. See package routine.
 	Steered bool
@@ -52,7 +52,7 @@ func (a *Authority) CheckNotBarred() error {
 	return nil
 }
 
-// SetBarred sets barred until restore is called.
+// SetBarred sets Barred until restore is called.
 func (a *Authority) SetBarred(barred bool) (restore func()) {
 	before := a.Barred
 	a.Barred = barred
@@ -91,7 +91,7 @@ func (sc *Scope) UsersSeal(author string) catalog.Seal {
 	return catalog.Seal{}
 }
 
-// GuardNames keeps third roles from capturing names until the end of the enclosing RestrictTo.
+// GuardNames keeps third roles from capturing names until the end of the enclosing privilege.Guard.RestrictTo.
 func (sc *Scope) GuardNames() {
 	sc.guardsNames = true
 	if sc.Seal.Level == catalog.Unsealed {
@@ -100,7 +100,7 @@ func (sc *Scope) GuardNames() {
 	sc.ApplyNames()
 }
 
-// UseSafeSearchPath sets SafeSearchPath until the end of the enclosing RestrictTo.
+// UseSafeSearchPath sets SafeSearchPath until the end of the enclosing privilege.Guard.RestrictTo.
 func (sc *Scope) UseSafeSearchPath() {
 	if path := settings.Builtin("search_path"); sc.Settings.Current.Get(path) != SafeSearchPath {
 		sc.Settings.Put(path, SafeSearchPath, true)
@@ -108,7 +108,7 @@ func (sc *Scope) UseSafeSearchPath() {
 	sc.ApplyNames()
 }
 
-// InJob implements bind.JobSession.
+// InJob reports whether the rules for the rights of jobs apply.
 func (sc *Scope) InJob() bool { return sc.Request.ForJob || sc.LikeJob }
 
 // AttributeCall records the role that has written the function call that is about to be made, until end is called.

@@ -33,7 +33,7 @@ type Scope struct {
 	Extension catalog.ID
 	// TemporarySchema is the name of the session's temporary schema, or "" before its first temporary relation.
 	TemporarySchema string
-	// Binding is the result of planNames at the last call of ApplyNames. Cached plans are compared with it.
+	// Binding is the result of CurrentBinding at the last call of ApplyNames. Cached plans are compared with it.
 	Binding Binding
 
 	identities identities
@@ -46,8 +46,8 @@ func (sc *Scope) Attach(x *catalog.Transaction) { sc.catalog = x }
 // CurrentUserID returns the OID of the current user, or 0 unless the session has logged in as it or switched to it.
 func (sc *Scope) CurrentUserID() catalog.ID { return sc.identities.ids[sc.CurrentUser()] }
 
-// CurrentUser implements types.SessionFunctions. It is "" in a job that acts for no role, which has the privileges of
-// PUBLIC.
+// CurrentUser returns the role whose privileges apply. It is "" in a job that acts for no role, which has the
+// privileges of PUBLIC.
 func (sc *Scope) CurrentUser() string {
 	if sc.Acting != "" || sc.Request.ForJob {
 		return sc.Acting
@@ -58,7 +58,7 @@ func (sc *Scope) CurrentUser() string {
 	return sc.SessionUser()
 }
 
-// SessionUser implements types.SessionFunctions.
+// SessionUser returns the value of session_user.
 func (sc *Scope) SessionUser() string {
 	if sc.Sponsored {
 		return catalog.JobRole

@@ -18,7 +18,7 @@ import (
 type SettingsSnapshot struct {
 	// Current holds the values in effect. nonLocal holds the values without SET LOCAL, which a commit makes current.
 	Current, nonLocal *settings.Values
-	// customNames is the size of Settings.custom when the snapshot was taken. Only rewind uses it.
+	// customNames is the size of Settings.custom when the snapshot was taken. Only Settings.Rewind uses it.
 	customNames int
 }
 
@@ -27,8 +27,7 @@ func (v *SettingsSnapshot) Set(g *settings.Parameter, value string) {
 	v.Current, v.nonLocal = v.Current.With(g, value), v.nonLocal.With(g, value)
 }
 
-// Settings holds a session's run-time parameters. After changing them, the caller must call
-// Settings.Apply.
+// Settings holds a session's run-time parameters. After changing them, the caller must call Apply.
 type Settings struct {
 	Account  *limit.Account
 	Types    *types.Context
@@ -43,12 +42,12 @@ type Settings struct {
 	// with an empty value, after a rollback or RESET ALL. They are numbered from 1 in the order of their definition.
 	custom map[string]int
 
-	// applied is the value of current at the last call of Settings.Apply.
+	// applied is the value of Current at the last call of Apply.
 	applied *settings.Values
-	// reportedFor is the value of current at the last call of TakeChange.
+	// reportedFor is the value of Current at the last call of TakeChange.
 	reportedFor *settings.Values
 
-	bytes       int64 // the memory charged to account
+	bytes       int64 // the memory charged to Account
 	customBytes int64 // the size of custom
 }
 
@@ -77,7 +76,7 @@ func (st *Settings) Snapshot() SettingsSnapshot {
 // Restore returns to an earlier state, as a rollback does.
 func (st *Settings) Restore(to SettingsSnapshot) { st.SettingsSnapshot = to }
 
-// Rewind is like restore, but for a retry, which must not see the custom names that the failed attempt has defined.
+// Rewind is like Restore, but for a retry, which must not see the custom names that the failed attempt has defined.
 func (st *Settings) Rewind(to SettingsSnapshot) {
 	st.Restore(to)
 	for name, number := range st.custom {
@@ -151,8 +150,8 @@ func (st *Settings) Size() int64 {
 	return bytes
 }
 
-// Reserve charges the memory of a value that is about to be set. Settings.Apply releases any excess. It returns error
-// 54000 for a value that is too long or for too many custom settings, and 53200 if there is no memory.
+// Reserve charges the memory of a value that is about to be set. Apply releases any excess. It returns error 54000 for
+// a value that is too long or for too many custom settings, and 53200 if there is no memory.
 func (st *Settings) Reserve(ctx context.Context, g *settings.Parameter, value string) error {
 	if len(value) > maxSettingLength && !settings.IsCustom(g.Name) {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "value for parameter \"%s\" is longer than %d bytes", g.Name,

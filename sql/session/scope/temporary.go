@@ -41,8 +41,8 @@ func (tmp *Temporary) End() {
 // maxCleanupWait is the longest time for which a session that has ended keeps its advisory locks.
 const maxCleanupWait = 2 * time.Second
 
-// Close calls end when the session ends. If the session holds advisory locks, it waits for the
-// relations to be dropped, because PostgreSQL drops them before the next holder of a lock can look.
+// Close calls End when the session ends. If the session holds advisory locks, it waits for the relations to be dropped,
+// because PostgreSQL drops them before the next holder of a lock can look.
 func (tmp *Temporary) Close() {
 	jobs := tmp.jobs
 	tmp.End()

@@ -15,6 +15,17 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// The statement cache and auto-parameterization.
+//
+// Clients of the simple protocol send the same statements repeatedly with different literals. Such queries have the
+// same fingerprint, and share one syntax tree, plan and set of operators:
+//
+//	UPDATE t SET v = v + 3 WHERE k = 17 ─┐
+//	UPDATE t SET v = v + 4 WHERE k = 18 ─┴─ UPDATE t SET v = v + ␀i WHERE k = ␀i → tree, plan, operators
+//
+// A literal is either open or fixed. An open literal becomes a parameter, so the plan is valid for all its values. A
+// literal on which binding or planning may depend is fixed, which means that it is part of the cache key.
+
 // Cache holds the syntax trees of a node, keyed by query string or by fingerprint.
 type Cache struct {
 	statements cache.Cache[string, *statementEntry]
@@ -207,7 +218,7 @@ func (ss *Set) Parse(text string) ([]parser.Statement, error) {
 	return ss.parseIn(ss.Dialect.Syntax(), text)
 }
 
-// parseIn is like parse for any syntax.
+// parseIn is like Parse for any syntax.
 func (ss *Set) parseIn(d dialect.Syntax, text string) ([]parser.Statement, error) {
 	if len(text) <= parser.SmallText {
 		return ss.Dialect.ParseSmall(text, d)

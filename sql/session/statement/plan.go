@@ -100,7 +100,7 @@ func (p *Prepared) SetDescribed() {
 
 // PlanExecution ensures that a statement has a plan, and returns the statement to run with its parameter values. Those
 // of an auto-parameterized statement come from the running query string, and reuse the memory of the given ones. If the
-// shared plan does not suit them, the result is another statement. It returns the errors of ensurePlan.
+// shared plan does not suit them, the result is another statement. It returns the errors of EnsurePlan.
 func (ss *Set) PlanExecution(
 	ctx context.Context, p *Prepared, values []types.Datum,
 ) (*Prepared, []types.Datum, error) {

@@ -36,7 +36,7 @@ type Prepared struct {
 	Columns    []plan.ResultColumn // nil if the statement returns no rows
 	// SearchPath is the only search path under which EXECUTE may run the statement, or nil if any will do.
 	SearchPath *[]string
-	// Described is set once parameters and columns are known.
+	// Described is set once Parameters and Columns are known.
 	Described bool
 	// IsDDL is set once the statement has run as a schema change.
 	IsDDL bool
@@ -52,18 +52,21 @@ type Prepared struct {
 	template *statementEntry
 
 	Cached     *planning.Cached
-	discarded  bool           // DISCARD PLANS has run since cached was set
-	executable *exec.Prepared // the operators of cached
+	discarded  bool           // DISCARD PLANS has run since Cached was set
+	executable *exec.Prepared // the operators of Cached
 	busy       bool           // a portal is using executable
 
 	// kept is set while Set holds the statement, either by name or in its cache of simple queries.
 	//
 	// The other fields are for memory accounting. treeBytes is the size of a prepared statement without its plan, and
-	// is 0 for a statement of a simple query. bytes is the amount charged to the session's account. idleBytes is the
+	// is 0 for a statement of a simple query. Bytes is the amount charged to the session's account. idleBytes is the
 	// statement's share of Set.idleBytes.
 	kept                        bool
 	treeBytes, Bytes, idleBytes int64
 }
+
+// statementBytes estimates the size of a prepared statement, without its strings and its syntax tree.
+const statementBytes = 512
 
 // cacheText returns the text by which the plan cache identifies the statement.
 func (p *Prepared) cacheText() string {
@@ -83,8 +86,27 @@ func (p *Prepared) SourceBytes() int64 {
 	return bytes + statementBytes + p.Syntax.Grammar().TreeBytes(p.Statement.Text) - int64(len(p.Statement.Text))
 }
 
-// Set holds a session's prepared statements and its cache of simple queries, and accounts for their
-// memory.
+// IsParameterized reports whether the statement serves all queries with its fingerprint, whatever their literals are.
+func (p *Prepared) IsParameterized() bool { return p.template != nil }
+
+// RetainedBytes returns the memory that a reference to the statement will keep alive beyond what is charged for it.
+func (p *Prepared) RetainedBytes() int64 {
+	isUnnamed := p.Name == "" && p.treeBytes > 0 // The next Parse replaces it.
+	if p.kept && !isUnnamed {
+		return 0
+	}
+	return p.SourceBytes()
+}
+
+// ForgetPlan drops the plan of a statement that is not cached. A query string may contain any number of statements, and
+// their plans must not accumulate.
+func (p *Prepared) ForgetPlan() {
+	if !p.kept {
+		p.Cached, p.executable = nil, nil
+	}
+}
+
+// Set holds a session's prepared statements and its cache of simple queries, and accounts for their memory.
 type Set struct {
 	Cache    *Cache
 	Account  *limit.Account
@@ -100,9 +122,9 @@ type Set struct {
 	// Query is the query string that the client has sent, and QueryBytes is the memory charged for its syntax trees.
 	Query      string
 	QueryBytes int64
-	// Remaining holds the running statement of query and those after it, in the simple protocol.
+	// Remaining holds the running statement of Query and those after it, in the simple protocol.
 	Remaining []*Prepared
-	// Literals holds the fingerprint and the literals of query, in the simple protocol.
+	// Literals holds the fingerprint and the literals of Query, in the simple protocol.
 	Literals postgres.Literals
 
 	bound  *Prepared            // the statement of the unnamed portal, or nil
@@ -212,6 +234,9 @@ func (ss *Set) noteIdle(p *Prepared, parameters []types.Datum) {
 	ss.idleBytes += bytes - p.idleBytes
 	p.idleBytes = bytes
 }
+
+// maxIdleBytes limits the plans and operators that a session caches for later executions.
+const maxIdleBytes = 8 << 20
 
 // trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes, or if they cannot be
 // charged to caches. No statement may be running.
@@ -356,14 +381,6 @@ func (ss *Set) BindUnnamed(p *Prepared) {
 	ss.bound = p
 }
 
-// ForgetPlan drops the plan of a statement that is not cached. A query string may contain any number of statements, and
-// their plans must not accumulate.
-func (p *Prepared) ForgetPlan() {
-	if !p.kept {
-		p.Cached, p.executable = nil, nil
-	}
-}
-
 // EndQuery releases the memory of the client's message, and trims the caches. It drops a large query string, so that an
 // idle session does not retain it.
 func (ss *Set) EndQuery() {
@@ -430,24 +447,6 @@ func (ss *Set) evaluate(ctx context.Context, e parser.Expression, t *types.T) (t
 	env := ss.Env.New(nil)
 	return exec.EvalScalar(ctx, env, scalar)
 }
-
-// IsParameterized reports whether the statement serves all queries with its fingerprint, whatever their literals are.
-func (p *Prepared) IsParameterized() bool { return p.template != nil }
-
-// RetainedBytes returns the memory that a reference to the statement will keep alive beyond what is charged for it.
-func (p *Prepared) RetainedBytes() int64 {
-	isUnnamed := p.Name == "" && p.treeBytes > 0 // The next Parse replaces it.
-	if p.kept && !isUnnamed {
-		return 0
-	}
-	return p.SourceBytes()
-}
-
-// statementBytes estimates the size of a prepared statement, without its strings and its syntax tree.
-const statementBytes = 512
-
-// maxIdleBytes limits the plans and operators that a session caches for later executions.
-const maxIdleBytes = 8 << 20
 
 // ParameterBytes returns the memory of parameter values.
 func ParameterBytes(parameters []types.Datum) (bytes int64) {

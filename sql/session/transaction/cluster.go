@@ -35,7 +35,7 @@ type Cluster struct {
 	floors   sync.Map // from a kvpb.NodeID to a uint64 below which that node gives out no transaction IDs
 }
 
-// Start must be called before any other method, and stop after the last.
+// Start must be called before any other method, and Stop after the last.
 func (cl *Cluster) Start() {
 	cl.xids = catalog.NewTransactionIDs(cl.DB.NonTransactional(), cl.Clock.Now())
 	cl.outcomes = outcome.NewLog(outcome.Config{

@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/activity"
 )
 
-// ExportSnapshot implements types.SessionFunctions.
+// ExportSnapshot implements types.TransactionFunctions.
 func (tx *Transaction) ExportSnapshot(ctx context.Context) (string, error) {
 	if tx.HasSavepoints {
 		return "", pgerror.New(pgerror.ActiveSQLTransaction, "cannot export a snapshot from a subtransaction")

@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// TransactionID implements types.SessionFunctions.
+// TransactionID implements types.TransactionFunctions.
 func (tx *Transaction) TransactionID(ctx context.Context) (_ uint64, err error) {
 	tx.Open()
 	if tx.xid == 0 {
@@ -25,7 +25,7 @@ func (tx *Transaction) TransactionID(ctx context.Context) (_ uint64, err error) 
 	return tx.xid, err
 }
 
-// RecentTransactionID implements types.SessionFunctions.
+// RecentTransactionID implements types.TransactionFunctions.
 func (tx *Transaction) RecentTransactionID(ctx context.Context) (_ uint64, err error) {
 	tx.recentXID = cmp.Or(tx.recentXID, tx.xid)
 	if tx.recentXID == 0 {
@@ -35,7 +35,7 @@ func (tx *Transaction) RecentTransactionID(ctx context.Context) (_ uint64, err e
 	return tx.recentXID, err
 }
 
-// ShownTransactionID implements types.SessionFunctions.
+// ShownTransactionID implements types.TransactionFunctions.
 func (tx *Transaction) ShownTransactionID(ctx context.Context, assign bool) (uint64, error) {
 	if tx.xid == 0 && !assign {
 		return 0, nil
@@ -55,7 +55,7 @@ func (tx *Transaction) ShownTransactionID(ctx context.Context, assign bool) (uin
 	return id, nil
 }
 
-// TransactionStatus implements types.SessionFunctions.
+// TransactionStatus implements types.TransactionFunctions.
 func (tx *Transaction) TransactionStatus(ctx context.Context, id uint64) (_ string, known bool, _ error) {
 	switch {
 	case uint32(id) <= catalog.FrozenTransactionID:
@@ -116,7 +116,7 @@ func (tx *Transaction) EndTransactionID(delay time.Duration) {
 	}
 }
 
-// CurrentSnapshot implements types.SessionFunctions.
+// CurrentSnapshot implements types.TransactionFunctions.
 func (tx *Transaction) CurrentSnapshot(ctx context.Context) (*types.Snapshot, error) {
 	tx.Open()
 	if tx.KV.CanTakeSnapshot() { // Otherwise the statement has read rows, which the result must describe.

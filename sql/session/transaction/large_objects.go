@@ -12,6 +12,7 @@ import (
 // object. The slice is copied for each change, so a retry or a savepoint can keep an earlier state.
 type OpenLargeObjects []OpenLargeObject
 
+// OpenLargeObject is a large object descriptor.
 type OpenLargeObject struct {
 	Object *catalog.LargeObject
 	// View is nil if the descriptor is writable. Otherwise it is that of the statement that opened it.

@@ -160,8 +160,7 @@ type Nesting struct {
 	scanned        *catalog.Table
 }
 
-// Init sets the modes of the next transaction from the session's defaults, and clears the state of the
-// previous one.
+// Init sets the modes of the next transaction from the session's defaults, and clears the state of the previous one.
 func (tx *Transaction) Init() {
 	if invariants.Enabled && (tx.KV != nil || tx.HasSavepoints) {
 		invariants.Violated("a transaction begins before the previous one has ended")

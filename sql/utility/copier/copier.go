@@ -29,7 +29,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Copier moves rows into tables and out of queries, for COPY and for the jobs that import and export data.
+// Copier runs the COPY statements, the imports and the exports of a session.
 type Copier struct {
 	DB       *txn.DB
 	Account  *limit.Account
@@ -170,9 +170,9 @@ func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
 	return b, err
 }
 
-// Insert inserts the rows of a COPY FROM with the given text, and returns their number.
-// If authorized is set, a superuser has asked for the rows, and neither privileges nor policies apply to the table. It
-// returns the errors of INSERT and of the source, with the line in their context.
+// Insert inserts the rows of a COPY FROM with the given text, and returns their number. If authorized is set, a
+// superuser has asked for the rows, and neither privileges nor policies apply to the table. It returns the errors of
+// INSERT and of the source, with the line in their context.
 func (cp *Copier) Insert(
 	ctx context.Context, n *parser.Copy, text string, authorized bool, open copyio.OpenSource,
 ) (int64, error) {
@@ -362,7 +362,7 @@ func (cp *Copier) query(ctx context.Context, n *parser.Copy, format *copyio.Form
 		if !bind.IsPlanned(n.Query) {
 			return nil, nil, pgerror.Unsupported("COPY of this statement")
 		}
-		if len(resultless(n.Query)) > 0 {
+		if lacksReturning(n.Query) {
 			return nil, nil, pgerror.New(pgerror.FeatureNotSupported, "COPY query must have a RETURNING clause")
 		}
 		return n.Query, nil, nil
@@ -404,27 +404,19 @@ func (cp *Copier) query(ctx context.Context, n *parser.Copy, format *copyio.Form
 	return q, names, nil
 }
 
-// resultless returns the command name of a data-modifying statement without RETURNING, and "" for other statements.
-func resultless(n parser.Node) string {
+// lacksReturning reports whether a statement modifies data and has no RETURNING clause.
+func lacksReturning(n parser.Node) bool {
 	switch q := n.(type) {
 	case *parser.Insert:
-		if q.Returning == nil {
-			return "INSERT"
-		}
+		return q.Returning == nil
 	case *parser.Update:
-		if q.Returning == nil {
-			return "UPDATE"
-		}
+		return q.Returning == nil
 	case *parser.Delete:
-		if q.Returning == nil {
-			return "DELETE"
-		}
+		return q.Returning == nil
 	case *parser.Merge:
-		if q.Returning == nil {
-			return "MERGE"
-		}
+		return q.Returning == nil
 	}
-	return ""
+	return false
 }
 
 // send sends the rows of a query as COPY data and returns their number.

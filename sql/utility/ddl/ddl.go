@@ -36,6 +36,42 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
+// Changer runs the schema changes of a session.
+type Changer struct {
+	Cluster    *transaction.Cluster
+	Admission  *admission.Controller
+	DB         *txn.DB
+	Jobs       *jobs.Registry
+	Logger     *slog.Logger
+	Manager    *catalog.Manager
+	Peers      *peer.Cluster
+	Services   *feature.Node
+	Types      *types.Context
+	Notices    *client.Notices
+	Activity   *activity.Activity
+	Settings   *scope.Settings
+	Scope      *scope.Scope
+	Temporary  *scope.Temporary
+	Tx         *transaction.Transaction
+	Guard      *privilege.Guard
+	Audit      *auditor.Auditor
+	Gate       *throttle.Gate
+	Env        *execution.Environment
+	Planner    *planning.Planner
+	Views      *planning.ViewMaintainer
+	Statements *statement.Set
+	Portals    *portal.Set
+	Retrier    *control.Retrier
+	Parameters *parameter.Editor
+	Routines   *routine.Runner
+	Dialect    dialect.Hooks
+	Monitor    *monitor.Monitor
+	Sequences  *catalog.SequenceState
+
+	// filling is the statement whose hints apply to the query of the running CREATE TABLE AS, or nil.
+	filling *planning.Source
+}
+
 // Run runs a schema change and returns its command tag. It returns error 25006 in a read-only transaction, 25001 if the
 // statement needs a transaction of its own, 55006 if the session is using an affected table, and the errors of package
 // schemachange.
@@ -130,42 +166,6 @@ func (ch *Changer) Run(ctx context.Context, p *statement.Prepared) (string, erro
 		err = ch.checkWritersUnaffected(ctx, n)
 	}
 	return tag, err
-}
-
-// Changer runs the schema changes of a session.
-type Changer struct {
-	Cluster    *transaction.Cluster
-	Admission  *admission.Controller
-	DB         *txn.DB
-	Jobs       *jobs.Registry
-	Logger     *slog.Logger
-	Manager    *catalog.Manager
-	Peers      *peer.Cluster
-	Services   *feature.Node
-	Types      *types.Context
-	Notices    *client.Notices
-	Activity   *activity.Activity
-	Settings   *scope.Settings
-	Scope      *scope.Scope
-	Temporary  *scope.Temporary
-	Tx         *transaction.Transaction
-	Guard      *privilege.Guard
-	Audit      *auditor.Auditor
-	Gate       *throttle.Gate
-	Env        *execution.Environment
-	Planner    *planning.Planner
-	Views      *planning.ViewMaintainer
-	Statements *statement.Set
-	Portals    *portal.Set
-	Retrier    *control.Retrier
-	Parameters *parameter.Editor
-	Routines   *routine.Runner
-	Dialect    dialect.Hooks
-	Monitor    *monitor.Monitor
-	Sequences  *catalog.SequenceState
-
-	// filling is the statement whose hints apply to the query of the running CREATE TABLE AS, or nil.
-	filling *planning.Source
 }
 
 // runRepeatably runs a schema change. At READ COMMITTED, one that meets a concurrent change of the same objects is
