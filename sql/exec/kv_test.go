@@ -82,7 +82,7 @@ func TestScriptsOnStore(t *testing.T) {
 
 // runOnStore runs each script on the store that start returns. start may also configure the script's session.
 func runOnStore(t *testing.T, start func(*session) *txn.DB) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/operators", func(t *testing.T, path string) {
 		s := newSession()
 		db := start(s)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

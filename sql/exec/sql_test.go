@@ -257,7 +257,7 @@ func TestScripts(t *testing.T) {
 }
 
 func runScripts(t *testing.T, tableRows float64, pageRows int) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/operators", func(t *testing.T, path string) {
 		s := newSession()
 		s.catalog.rows = tableRows
 		s.txn.pageRows = pageRows
