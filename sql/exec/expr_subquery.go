@@ -286,10 +286,7 @@ func appendExactEncoding(b []byte, t *types.T, d types.Datum) []byte {
 		for i, e := range row.Elems {
 			if !t.IsNamedRow() { // Anonymous records in one column can differ in the types and names of their fields.
 				b = binary.AppendUvarint(b, uint64(row.Types[i].DeclaredOID()))
-				if row.Type != nil && i < len(row.Type.Fields) {
-					b = append(b, row.Type.Fields[i].Name...)
-				}
-				b = append(b, 0)
+				b = append(append(b, row.FieldName(i)...), 0)
 			}
 			b = appendExactEncoding(b, row.Types[i], e)
 		}

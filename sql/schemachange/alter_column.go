@@ -125,7 +125,7 @@ func (a *alteration) setExpression(ctx context.Context, c *parser.AlterCommand) 
 		return err
 	}
 	for _, k := range a.table.Checks {
-		if !k.NotValid {
+		if !k.NotValid && slices.Contains(k.Columns, column.ID) {
 			a.checksToValidate = append(a.checksToValidate, k.Name)
 		}
 	}

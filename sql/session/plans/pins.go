@@ -57,7 +57,7 @@ func ownedDatabase(ctx context.Context, s feature.Session, a *feature.Arguments)
 func pinPlan(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
 	pin := catalog.Pin{
 		QueryID: a.Get("queryid").I, Hints: strings.Clone(strings.TrimSpace(a.Text("hints"))), By: s.CurrentUser(),
-		At: s.Node().Now().UnixMicro() - datetime.EpochMicros,
+		At: datetime.TimestampOf(s.Node().Now()),
 	}
 	written := !a.Get("hints").Null
 	if written && !a.Get("planid").Null {

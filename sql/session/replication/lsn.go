@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // LSN is a position in the sequence of all commits. It encodes a timestamp:
@@ -58,6 +57,3 @@ func (l LSN) String() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32
 
 // transactionID returns a number that stands for the transaction at a position. It is unrelated to xmin.
 func (l LSN) transactionID() uint32 { return max(3, uint32(l>>1)^uint32(l>>33)) }
-
-// Micros returns a time in microseconds since 2000, as the protocol sends it.
-func Micros(t time.Time) int64 { return t.UnixMicro() - datetime.EpochMicros }

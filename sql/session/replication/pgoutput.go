@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 const pgoutputName = "pgoutput"
@@ -136,13 +137,14 @@ func combine(t *catalog.Table, ways []way) (rowfeed.Selection, error) {
 var bigEndian = binary.BigEndian
 
 func (p *pgoutput) appendBegin(b []byte, t *transaction) []byte {
-	b = bigEndian.AppendUint64(bigEndian.AppendUint64(append(b, 'B'), uint64(t.lsn)), uint64(Micros(t.at)))
+	b = bigEndian.AppendUint64(append(b, 'B'), uint64(t.lsn))
+	b = bigEndian.AppendUint64(b, uint64(datetime.TimestampOf(t.at)))
 	return bigEndian.AppendUint32(b, t.lsn.transactionID())
 }
 
 func (p *pgoutput) appendCommit(b []byte, t *transaction) []byte {
 	b = bigEndian.AppendUint64(bigEndian.AppendUint64(append(b, 'C', 0), uint64(t.lsn)), uint64(t.lsn+1))
-	return bigEndian.AppendUint64(b, uint64(Micros(t.at)))
+	return bigEndian.AppendUint64(b, uint64(datetime.TimestampOf(t.at)))
 }
 
 func appendString(b []byte, s string) []byte { return append(append(b, s...), 0) }

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 // Connection is a client connection in CopyBoth mode.
@@ -128,7 +129,7 @@ func (s *Stream) decodeInto(ctx context.Context, chunks chan<- chunk) (err error
 		const header = 1 + 3*8
 		b := append(bigEndian.AppendUint32(c.messages, uint32(header+len(m.Data))), 'w')
 		b = bigEndian.AppendUint64(bigEndian.AppendUint64(b, uint64(m.LSN)), uint64(m.LSN))
-		b = bigEndian.AppendUint64(b, uint64(Micros(s.source.DB.Clock().TimeOfDay())))
+		b = bigEndian.AppendUint64(b, uint64(datetime.TimestampOf(s.source.DB.Clock().TimeOfDay())))
 		c.messages, c.position = append(b, m.Data...), m.LSN
 		if len(c.messages) < chunkBytes {
 			return nil
@@ -206,7 +207,8 @@ func (w *sender) keepalive(ctx context.Context, asksForReply bool) error {
 	}
 	w.announced, w.announcedAt = LSN(w.status.Sent), time.Now()
 	b := bigEndian.AppendUint64([]byte{'k'}, w.status.Sent)
-	b = append(bigEndian.AppendUint64(b, uint64(Micros(w.claim.slots.Source.DB.Clock().TimeOfDay()))), 0)
+	now := datetime.TimestampOf(w.claim.slots.Source.DB.Clock().TimeOfDay())
+	b = append(bigEndian.AppendUint64(b, uint64(now)), 0)
 	if asksForReply {
 		b[len(b)-1] = 1
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/datetime"
 )
 
 const testDecodingName = "test_decoding"
@@ -65,7 +66,8 @@ func (p *testDecoding) appendBegin(b []byte, t *transaction) []byte {
 func (p *testDecoding) appendCommit(b []byte, t *transaction) []byte {
 	b = p.appendXID(append(b, "COMMIT"...), t)
 	if p.timestamps {
-		b = append(types.AppendText(append(b, " (at "...), p.Types, types.TimestampTZ, types.Int(Micros(t.at))), ')')
+		at := types.Int(datetime.TimestampOf(t.at))
+		b = append(types.AppendText(append(b, " (at "...), p.Types, types.TimestampTZ, at), ')')
 	}
 	return b
 }

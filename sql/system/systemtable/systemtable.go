@@ -275,7 +275,7 @@ func TimeOrNull(t time.Time) types.Datum {
 	if t.IsZero() {
 		return types.DNull
 	}
-	return types.Int(t.UnixMicro() - datetime.EpochMicros)
+	return types.Int(datetime.TimestampOf(t))
 }
 
 // IDOrNull returns an integer, or NULL for 0.
