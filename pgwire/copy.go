@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// CopyIn implements sql.Client.
+// CopyIn implements client.Connection.
 func (c *connection) CopyIn(columns int, binary bool) error {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyInResponse{OverallFormat: overall, ColumnFormatCodes: codes})
@@ -39,8 +39,7 @@ func copyFormats(columns int, binary bool) (overall byte, codes []uint16) {
 	return overall, codes
 }
 
-// CopyInData implements sql.Client. As in PostgreSQL, Flush and Sync are
-// ignored while data is expected.
+// CopyInData implements client.Connection. As in PostgreSQL, Flush and Sync are ignored while data is expected.
 func (c *connection) CopyInData() ([]byte, error) {
 	for {
 		kind, body, err := c.readDuring(c.session.StatementContext())
@@ -99,13 +98,13 @@ func (c *connection) lostInCopy(err error) error {
 	return e
 }
 
-// CopyOut implements sql.Client.
+// CopyOut implements client.Connection.
 func (c *connection) CopyOut(columns int, binary bool) {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyOutResponse{OverallFormat: overall, ColumnFormatCodes: codes})
 }
 
-// CopyOutData implements sql.Client.
+// CopyOutData implements client.Connection.
 func (c *connection) CopyOutData(row []byte) error {
 	if err := c.writer.charge(len(row)); err != nil {
 		return err
@@ -116,10 +115,10 @@ func (c *connection) CopyOutData(row []byte) error {
 	return c.writer.flushIfFull(c.session.StatementContext())
 }
 
-// CopyOutDone implements sql.Client.
+// CopyOutDone implements client.Connection.
 func (c *connection) CopyOutDone() { c.writer.emptyMessage('c') }
 
-// CopyBoth implements sql.Client.
+// CopyBoth implements client.Connection.
 func (c *connection) CopyBoth() {
 	at := c.writer.begin('W')
 	c.writer.out = append(c.writer.out, 0, 0, 0)
@@ -132,7 +131,7 @@ func (c *connection) CopyBoth() {
 // can be read while another goroutine writes.
 const maxFeedbackBytes = 256
 
-// CopyBothData implements sql.Client.
+// CopyBothData implements client.Connection.
 func (c *connection) CopyBothData(ctx context.Context) ([]byte, error) {
 	defer context.AfterFunc(ctx, func() { _ = c.conn.SetReadDeadline(time.Now()) })()
 	for ctx.Err() == nil {

@@ -27,7 +27,8 @@
 //   - authenticate.go applies the rules of package hba. scram.go checks passwords, and throttle.go slows down guessing.
 //   - external.go has package identity check LDAP passwords and tokens. oauth.go receives tokens through SASL, and
 //     sign_on.go obtains them for a browser.
-//   - connection.go is the message loop. client.go and copy.go implement sql.Client.
+//   - connection.go is the message loop. client.go and copy.go implement client.Connection, the interface in
+//     sql/session/client through which a session writes its output.
 //   - function_call.go answers the FunctionCall message.
 //   - notifications.go sends the notifications of LISTEN between transactions.
 //   - reader.go frames and decodes messages. writer.go and rows.go encode and buffer them.

@@ -17,7 +17,7 @@ type wakeup struct {
 	woken bool
 }
 
-// Wake implements sql.Client.
+// Wake implements client.Connection.
 func (c *connection) Wake() {
 	w := &c.wakeup
 	w.mu.Lock()
@@ -28,8 +28,8 @@ func (c *connection) Wake() {
 	w.woken = true
 }
 
-// SendNotifications implements sql.Client. It appends the notifications to the output, and flushes that whenever it is
-// full. It leaves those that arrive meanwhile, so that it ends even if they never cease.
+// SendNotifications implements client.Connection. It appends the notifications to the output, and flushes that whenever
+// it is full. It leaves those that arrive meanwhile, so that it ends even if they never cease.
 func (c *connection) SendNotifications() {
 	for left := c.session.WaitingNotifications(); left > 0 && c.writer.err == nil; left-- {
 		n, ok := c.session.NextNotification()

@@ -20,6 +20,9 @@ const maxSchemaCommitWait = 2 * time.Second
 
 // Commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
+//
+// The call of txn.Txn.Commit is in listen.Channels.Commit, even if there are no notifications, because they are written
+// as a part of the commit.
 func (ctl *Control) Commit(ctx context.Context) error {
 	if ctl.TakeFault != nil {
 		return ctl.commitWithFaults(ctx)

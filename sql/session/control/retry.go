@@ -50,8 +50,9 @@ type work struct {
 	replay       *replayState // nil unless the work follows logged statements, and has failed
 }
 
-// Run calls fn, which runs statements of the client. After a conflict it restarts the transaction, replays the logged
-// statements if there are any, and calls fn again. It returns the error of the last attempt, or that of ctx.
+// Run calls fn, which runs statements of the client. After a conflict it restarts the transaction, replays its earlier
+// statements if there are any, and calls fn again. Those are the logged statements, which Record keeps in memory (see
+// replay.go). It returns the error of the last attempt, or that of ctx.
 func (rt *Retrier) Run(ctx context.Context, fn func() error) error {
 	if !rt.Control.Tx.HasWorked() {
 		return rt.RunUnlogged(ctx, fn)
@@ -61,7 +62,7 @@ func (rt *Retrier) Run(ctx context.Context, fn func() error) error {
 }
 
 // RunUnlogged is like Run for work that cannot follow a replay. It calls fn only once if the transaction has done work
-// before it.
+// before it. Run also uses it for the first work of a transaction, which has nothing to replay.
 func (rt *Retrier) RunUnlogged(ctx context.Context, fn func() error) error {
 	ctl := rt.Control
 	ctl.Tx.BeginImplicit()

@@ -1,5 +1,8 @@
 // Package listen implements LISTEN, UNLISTEN and NOTIFY within a session. They take effect when their transaction
 // commits. Package notify carries the notifications between sessions.
+//
+// Notifications are written as a part of the commit, so the session commits its KV transaction through Channels.Commit,
+// whether or not it has any.
 package listen
 
 import (
