@@ -423,7 +423,10 @@ func TestSalvageOfALostFlush(t *testing.T) {
 			for i := 0; err == nil && i < len(levels[0]); i++ {
 				err = files.Remove(fmt.Sprintf("%s/state/%s.sst", cluster.StoreDir, levels[0][i].BackingSSTNum))
 			}
-			return err == nil && len(levels[0]) > 0
+			// The metadata can have an SSTable of its own, which may be compacted first. The salvage would take a loss
+			// of rows alone for that of a dropped table, because these tables have no descriptors.
+			hasMetadata := func(s pebble.SSTableInfo) bool { return s.Smallest.UserKey[0] == keys.LocalPrefix }
+			return err == nil && slices.ContainsFunc(levels[0], hasMetadata)
 		})
 		m.Kill()
 		m.Disk().Replace(files)

@@ -121,10 +121,10 @@ var maintenanceWork = map[string]work{
 	},
 }
 
-// maintenanceCommands returns the statements of sql.isMaintenance, and the packages that call BeginMaintenance.
+// maintenanceCommands returns the statements of ddl.isMaintenance, and the packages that call BeginMaintenance.
 func maintenanceCommands(t *testing.T) (names []string) {
 	const root = "../../../sql"
-	body := regexp.MustCompile(`(?s)func isMaintenance.*?\n}`).FindString(read(t, root+"/authority.go"))
+	body := regexp.MustCompile(`(?s)func isMaintenance.*?\n}`).FindString(read(t, root+"/utility/ddl/ddl.go"))
 	for _, match := range regexp.MustCompile(`\*parser\.(\w+)`).FindAllStringSubmatch(body, -1) {
 		names = append(names, match[1])
 	}
