@@ -32,6 +32,7 @@ const MaxTrackedStatements = 5000
 func monitoringParameters() []*Parameter {
 	list := []*Parameter{{
 		Name: "max", Default: strconv.Itoa(MaxTrackedStatements), Context: "postmaster", Kind: "integer",
+		minimum: "100", maximum: "1073741823",
 		Description: "Shows the number of statements for which each node keeps statistics.",
 	}, {
 		Name: "save", Default: "off", Context: "sighup", Kind: "bool",

@@ -170,6 +170,9 @@ func init() {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})
 	for _, p := range sorted {
+		if p.Kind == "integer" && (p.minimum == "" || p.maximum == "") {
+			panic("the integer setting " + p.Name + " needs a minimum and a maximum")
+		}
 		p.only = onlyValues[p.Name]
 		p.reported = slices.Contains(Reported, p.Name)
 		byName[strings.ToLower(p.Name)] = p
