@@ -15,11 +15,11 @@
 //	    session/planning    syntax tree → plan (planner), with the node's plan cache and the table locks
 //	    exec                plan → rows, in the environment of session/execution; reads and writes with txn.Txn.Send
 //	  utility             instead of a portal, for a statement without a plan; utility/ddl leads to schemachange
-//	  session/control     Control.Commit ends an implicit transaction; session/listen makes the call of txn.Txn.Commit
+//	  session/control     Control.Commit ends an implicit transaction with txn.Txn.Commit
 //
 // Rows and command tags go to a client.Connection as they are produced. Package pgwire implements that interface with a
 // buffer, from which a retry removes the output of the failed attempt. An error that is not retried gets its final form
-// in Control.Explain.
+// in Control.ClientError.
 //
 // An expression that calls a user-defined routine enters package routine, whose statements take the same path from
 // session/planning on. Built-in functions, system views and features see the session through package host.

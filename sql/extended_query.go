@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/dialect"
@@ -33,7 +34,7 @@ func (s *Session) runExtended(text string, step func(ctx context.Context) error)
 	if err == nil {
 		return nil
 	}
-	return s.failStatement(s.control.Explain(ctx, err))
+	return s.failStatement(s.control.ClientError(ctx, err))
 }
 
 // continueTimeout is called for each Parse, Bind, Describe and Execute message. As in PostgreSQL, the first of them
@@ -194,7 +195,8 @@ func (s *Session) Bind(portalName, statementName []byte, a *client.BindArguments
 	}
 	if p.Planned() && p.Statement.AsOf == nil && !s.planner.BindingIsCurrent(p.Cached) {
 		err = s.runExtended(p.Text, func(ctx context.Context) error {
-			return s.retrier.RunUnlogged(ctx, func() error { return s.kept.Statements.EnsurePlan(ctx, p) })
+			plan := func() error { return s.kept.Statements.EnsurePlan(ctx, p) }
+			return s.retrier.RunFirst(ctx, attempt.FirstWork, plan)
 		})
 	}
 	if err == nil {
@@ -398,13 +400,13 @@ func (s *Session) executeOnce(ctx context.Context, p *portal.Portal, limit int64
 func (s *Session) Sync() error {
 	s.timeoutStart = time.Time{}
 	if s.tx.State != transaction.Implicit {
-		s.retrier.Deliver()
+		s.retrier.NoteDelivery()
 		return s.endImplicit(s.activity.Ctx)
 	}
 	ctx := s.activity.BeginCommit(s.kept.Settings.Current.StatementTimeout)
 	defer s.endRequest()
 	if err := s.catchPanic(func() error { return s.endImplicit(ctx) }); err != nil {
-		return s.failStatement(s.control.Explain(ctx, err))
+		return s.failStatement(s.control.ClientError(ctx, err))
 	}
 	return nil
 }

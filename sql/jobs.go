@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/transaction"
@@ -72,7 +73,7 @@ func (s *Server) runForJob(
 		session.tx.BeginImplicit()
 		session.tx.ReadHistory(l.AsOf)
 	}
-	attempt := func() error {
+	work := func() error {
 		session.guard.WorkFor("")
 		if err := session.tx.BeginStatement(statement); err != nil {
 			return err
@@ -86,7 +87,7 @@ func (s *Server) runForJob(
 		return session.control.Commit(statement)
 	}
 	// Errors of the key-value layer are not converted, so that the job recognizes them as temporary.
-	return session.catchPanic(func() error { return session.retrier.RunUnlogged(statement, attempt) })
+	return session.catchPanic(func() error { return session.retrier.RunFirst(statement, attempt.FirstWork, work) })
 }
 
 // jobConnection implements feature.Connection. It sends its statements to a Session as a client would, so they

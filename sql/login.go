@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/privilege"
 	"github.com/cairndb/cairn/sql/session/replication"
 	"github.com/cairndb/cairn/sql/settings"
@@ -67,7 +68,7 @@ func (s *Session) login() (database *catalog.Database, err error) {
 // clients do not expect one while they connect.
 func (s *Session) fireLoginTriggers() error {
 	return s.runExtended("", func(ctx context.Context) error {
-		return s.retrier.RunUnlogged(ctx, func() error {
+		return s.retrier.RunFirst(ctx, attempt.Login, func() error {
 			if err := s.tx.BeginStatement(ctx); err != nil {
 				return err
 			}

@@ -42,3 +42,49 @@ func TestLoginTriggers(t *testing.T) {
 		}
 	}
 }
+
+// A client does not expect a conflict while it connects, even if the trigger has done something that cannot be undone.
+func TestLoginTriggerIsRetried(t *testing.T) {
+	url, ctx := "postgres://postgres@"+sqlscript.StartNode(t).Address+"/postgres?sslmode=disable", t.Context()
+	other, err := pgx.Connect(ctx, url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close(ctx)
+	run := func(sql string) {
+		if _, err := other.Exec(ctx, sql); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run(`CREATE TABLE counter (k int PRIMARY KEY, n int); INSERT INTO counter VALUES (1, 0); CREATE SEQUENCE s;
+		CREATE FUNCTION count_login() RETURNS event_trigger LANGUAGE plpgsql AS $$ DECLARE seen int; BEGIN
+			SELECT n INTO seen FROM counter WHERE k = 1;
+			PERFORM setval('s', 5);
+			PERFORM pg_advisory_xact_lock(1);
+			UPDATE counter SET n = seen + 1 WHERE k = 1;
+		END $$;
+		CREATE EVENT TRIGGER count_login ON login EXECUTE FUNCTION count_login()`)
+	run("SELECT pg_advisory_lock(1)")
+	connected := make(chan error, 1)
+	go func() {
+		conn, err := pgx.Connect(ctx, url)
+		if err == nil {
+			err = conn.Close(ctx)
+		}
+		connected <- err
+	}()
+	for hasRead := false; !hasRead && len(connected) == 0; {
+		if err := other.QueryRow(ctx, "SELECT last_value = 5 FROM s").Scan(&hasRead); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run("UPDATE counter SET n = 10")
+	run("SELECT pg_advisory_unlock(1)")
+	if err := <-connected; err != nil {
+		t.Fatal(err)
+	}
+	var n int
+	if err := other.QueryRow(ctx, "SELECT n FROM counter").Scan(&n); err != nil || n != 11 {
+		t.Errorf("got %d, %v; want 11", n, err)
+	}
+}

@@ -90,7 +90,7 @@ func (s *Session) connectState() {
 		Scope: &s.kept.Scope, Tx: &s.tx,
 	}
 	s.kept.Notifications = listen.Channels{
-		DB: c.DB, Peers: &node.peers, Queue: node.queue, Account: &s.account, Client: s.client, Memory: s.memory,
+		Peers: &node.peers, Queue: node.queue, Account: &s.account, Client: s.client, Memory: s.memory,
 		Activity: &s.activity, Tx: &s.tx,
 	}
 }

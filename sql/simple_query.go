@@ -26,7 +26,7 @@ func (s *Session) Query(text string) error {
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
 	s.kept.Statements.Remove("")
-	s.retrier.Deliver()
+	s.retrier.NoteDelivery()
 	err = s.catchPanic(func() error {
 		if err := s.gate.AwaitTurn(ctx, text); err != nil {
 			return err
@@ -42,7 +42,7 @@ func (s *Session) Query(text string) error {
 	if err == nil {
 		return nil
 	}
-	return s.failStatement(s.control.Explain(ctx, err))
+	return s.failStatement(s.control.ClientError(ctx, err))
 }
 
 // runQueryString runs all statements of a query string. If a statement changes the dialect, the rest of the string is
@@ -176,7 +176,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*statement.Prepared, 
 	}
 	if inBlockBefore {
 		s.retrier.Record(control.Step{Prepared: list[0], Query: s.kept.Statements.Query, Begin: mark})
-		s.retrier.Deliver()
+		s.retrier.NoteDelivery()
 	}
 	if rules.StatementHooks {
 		s.kept.Dialect.AfterStatement(&list[0].Statement)

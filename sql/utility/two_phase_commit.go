@@ -39,7 +39,7 @@ func (u *Runner) runPrepareTransaction(ctx context.Context, name string) (string
 		err = u.Control.CommitBy(ctx, func(ctx context.Context) error { return u.prepareKV(ctx, name) })
 	}
 	if err != nil {
-		e := u.Control.Explain(ctx, err)
+		e := u.Control.ClientError(ctx, err)
 		u.Control.Rollback()
 		return "", e
 	}

@@ -28,6 +28,9 @@ const (
 	LockingStatement
 	// SchemaChange is a LockingStatement that changes the schema at READ COMMITTED.
 	SchemaChange
+	// Login is the FirstWork of login triggers. It is repeated even after an effect that cannot be undone, because the
+	// client could only connect again, which would repeat the effect too.
+	Login
 )
 
 // Failure is the kind of error that has ended an attempt.
@@ -165,13 +168,15 @@ type Decider struct {
 // Decide chooses what to do after an attempt has failed, and counts the next attempt if there is to be one.
 func (d *Decider) Decide(s Situation) Decision {
 	switch {
-	case s.Failure == Permanent, s.Canceled, s.Irreversible:
+	case s.Failure == Permanent, s.Canceled:
+		return Decision{Action: Report}
+	case s.Irreversible && d.Work != Login:
 		return Decision{Action: Report}
 	case d.Work == LockingStatement, d.Work == SchemaChange:
 		return d.afterStatement(&s)
 	case !d.mayRestart(&s):
 		return Decision{Action: Report}
-	case d.Work == FirstWork:
+	case d.Work == FirstWork, d.Work == Login:
 		return d.afterFirstWork(&s)
 	}
 	return d.afterLaterWork(&s)

@@ -16,7 +16,7 @@ import (
 var (
 	works = map[string]attempt.Work{
 		"first": attempt.FirstWork, "later": attempt.LaterWork, "locking": attempt.LockingStatement,
-		"schema": attempt.SchemaChange,
+		"schema": attempt.SchemaChange, "login": attempt.Login,
 	}
 	failures = map[string]attempt.Failure{
 		"permanent": attempt.Permanent, "row-conflict": attempt.RowConflict, "other-conflict": attempt.OtherConflict,

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/listen"
 	"github.com/cairndb/cairn/sql/session/transaction"
+	"github.com/cairndb/cairn/txn"
 )
 
 // maxSchemaCommitWait bounds each lock wait in the commit of a schema change. That commit has locked the schema epoch,
@@ -20,14 +21,11 @@ const maxSchemaCommitWait = 2 * time.Second
 
 // Commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
-//
-// The call of txn.Txn.Commit is in listen.Channels.Commit, even if there are no notifications, because they are written
-// as a part of the commit.
 func (ctl *Control) Commit(ctx context.Context) error {
 	if ctl.TakeFault != nil {
 		return ctl.commitWithFaults(ctx)
 	}
-	return ctl.CommitBy(ctx, ctl.Notifications.Commit)
+	return ctl.CommitBy(ctx, ctl.commitAndListen)
 }
 
 // CommitBy is Commit with a function that ends the KV transaction, which either commits or prepares it.
@@ -91,6 +89,47 @@ func (ctl *Control) CommitBy(ctx context.Context, end func(context.Context) erro
 	ctl.Settings.Commit()
 	ctl.finishTransaction()
 	return nil
+}
+
+// commitAndListen is commitKV with the effects of LISTEN and UNLISTEN.
+func (ctl *Control) commitAndListen(ctx context.Context) error {
+	err := ctl.Notifications.BeforeCommit(ctx)
+	if err == nil {
+		err = ctl.commitKV(ctx)
+	}
+	ctl.Notifications.AfterCommit(err == nil)
+	return err
+}
+
+// commitKV commits the KV transaction, if there is one. The notifications and the record of the outcome, which
+// pg_xact_status reads, are written as a part of the commit.
+func (ctl *Control) commitKV(ctx context.Context) error {
+	kv := ctl.Tx.KV
+	addsWrites := ctl.Notifications.HasPending() || ctl.Tx.IsTracked()
+	if kv != nil {
+		if addsWrites && kv.HasWrites() {
+			return ctl.addWritesAndCommit(ctx, kv)
+		}
+		if err := kv.Commit(ctx); err != nil {
+			return err
+		}
+	}
+	if !addsWrites {
+		return nil
+	}
+	// They are the only writes. They get a KV transaction of their own, so that the transaction may be read-only, and
+	// cannot fail because what it has read has changed.
+	return ctl.Tx.Cluster.DB.Run(ctx, txn.Options{Name: "notify"}, ctl.addWritesAndCommit)
+}
+
+func (ctl *Control) addWritesAndCommit(ctx context.Context, t *txn.Txn) error {
+	if err := ctl.Tx.RecordCommit(ctx, t); err != nil {
+		return err
+	}
+	if ctl.Notifications.HasPending() {
+		return ctl.Notifications.CommitPending(ctx, t)
+	}
+	return t.Commit(ctx)
 }
 
 // Rollback rolls back the transaction, closes its portals and restores the settings.

@@ -38,7 +38,7 @@ func (ctl *Control) commitWithFaults(ctx context.Context) error {
 				return f.clientError()
 			}
 		}
-		return ctl.Notifications.Commit(ctx)
+		return ctl.commitAndListen(ctx)
 	})
 	if err == nil && writes && take(UnknownCommitted) {
 		return UnknownCommitted.clientError()

@@ -144,8 +144,8 @@ func (ctl *Control) Fail() {
 	}
 }
 
-// Explain converts a statement's error to the one that the client sees.
-func (ctl *Control) Explain(ctx context.Context, err error) *pgerror.Error {
+// ClientError converts a statement's error to the one that the client sees.
+func (ctl *Control) ClientError(ctx context.Context, err error) *pgerror.Error {
 	e := client.Cause(ctx, err)
 	if e.Code == pgerror.SnapshotTooOld {
 		names := catalog.Names{Database: ctl.Request.Database, User: ctl.Scope.CurrentUser()}

@@ -102,8 +102,8 @@ func (l *replayLog) add(step Step, account *limit.Account) bool {
 	return true
 }
 
-// Deliver fixes the results of all statements so far, because the client is about to receive them.
-func (rt *Retrier) Deliver() { rt.Control.replay.delivered = len(rt.Control.replay.steps) }
+// NoteDelivery fixes the results of all statements so far, because the client is about to receive them.
+func (rt *Retrier) NoteDelivery() { rt.Control.replay.delivered = len(rt.Control.replay.steps) }
 
 // copyInto appends values to storage and returns their copy.
 func copyInto[T any](storage *[]T, values []T) []T {

@@ -55,15 +55,15 @@ type work struct {
 // replay.go). It returns the error of the last attempt, or that of ctx.
 func (rt *Retrier) Run(ctx context.Context, fn func() error) error {
 	if !rt.Control.Tx.HasWorked() {
-		return rt.RunUnlogged(ctx, fn)
+		return rt.RunFirst(ctx, attempt.FirstWork, fn)
 	}
 	defer rt.Control.Sequences.ReturnSpare(ctx)
 	return rt.repeat(ctx, attempt.LaterWork, &rt.start, fn)
 }
 
-// RunUnlogged is like Run for work that cannot follow a replay. It calls fn only once if the transaction has done work
-// before it. Run also uses it for the first work of a transaction, which has nothing to replay.
-func (rt *Retrier) RunUnlogged(ctx context.Context, fn func() error) error {
+// RunFirst is Run for the first work of a transaction, which has nothing to replay. kind is attempt.FirstWork or
+// attempt.Login. If the transaction has done work after all, fn is called only once.
+func (rt *Retrier) RunFirst(ctx context.Context, kind attempt.Work, fn func() error) error {
 	ctl := rt.Control
 	ctl.Tx.BeginImplicit()
 	defer ctl.Sequences.ReturnSpare(ctx)
@@ -72,7 +72,7 @@ func (rt *Retrier) RunUnlogged(ctx context.Context, fn func() error) error {
 	}
 	ctl.mark(&rt.start, wholeTransaction|forRetry)
 	ctl.replay.forget(ctl.Account) // The mark includes the effects of the logged statements.
-	return rt.repeat(ctx, attempt.FirstWork, &rt.start, fn)
+	return rt.repeat(ctx, kind, &rt.start, fn)
 }
 
 // CommitOrReplay commits the transaction, and replays it after a conflict. The errors are as for Control.Commit.
@@ -325,7 +325,7 @@ func (rt *Retrier) runCommit(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	e := ctl.Explain(ctx, err)
+	e := ctl.ClientError(ctx, err)
 	ctl.Rollback()
 	return e
 }

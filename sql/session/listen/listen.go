@@ -1,8 +1,5 @@
 // Package listen implements LISTEN, UNLISTEN and NOTIFY within a session. They take effect when their transaction
 // commits. Package notify carries the notifications between sessions.
-//
-// Notifications are written as a part of the commit, so the session commits its KV transaction through Channels.Commit,
-// whether or not it has any.
 package listen
 
 import (
@@ -38,7 +35,6 @@ const channelBytes = 512
 
 // Channels is a session's state for LISTEN and NOTIFY.
 type Channels struct {
-	DB       *txn.DB
 	Peers    *peer.Cluster
 	Queue    *notify.Queue
 	Account  *limit.Account
@@ -208,23 +204,9 @@ func (n *Channels) NotificationQueueUsage(ctx context.Context) float64 {
 	return n.Peers.AskAll(ctx, &peer.Request{QueueUsage: true}).QueueUsage
 }
 
-// Commit commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY. It returns the
-// errors of txn.Txn.Commit.
-func (n *Channels) Commit(ctx context.Context) error {
-	// Listening begins before the commit, so that the session misses nothing that commits afterwards.
-	err := n.listenToNewChannels(ctx)
-	if err == nil {
-		err = n.commitAndNotify(ctx)
-	}
-	if err == nil {
-		n.applyChanges()
-	} else if len(n.changes) > 0 {
-		n.trimListener()
-	}
-	return err
-}
-
-func (n *Channels) listenToNewChannels(ctx context.Context) error {
+// BeforeCommit begins to listen on the transaction's new channels, so that the session misses nothing that commits
+// afterwards. It returns the errors of notify.Listener.Listen. AfterCommit must follow, even after an error.
+func (n *Channels) BeforeCommit(ctx context.Context) error {
 	var added []string
 	for _, c := range n.changes {
 		if c.Kind == "listen" && n.channels[c.Channel] == 0 {
@@ -242,32 +224,18 @@ func (n *Channels) listenToNewChannels(ctx context.Context) error {
 	return n.Listener.Listen(ctx, added)
 }
 
-func (n *Channels) commitAndNotify(ctx context.Context) error {
-	kv := n.Tx.KV
-	commit := func(ctx context.Context, t *txn.Txn) error {
-		if err := n.Tx.RecordCommit(ctx, t); err != nil {
-			return err
-		}
-		if len(n.pending) == 0 {
-			return t.Commit(ctx)
-		}
-		return n.Queue.Commit(ctx, t, n.Database, n.pending)
+// CommitPending commits t with the pending notifications among its writes. It returns the errors of txn.Txn.Commit.
+func (n *Channels) CommitPending(ctx context.Context, t *txn.Txn) error {
+	return n.Queue.Commit(ctx, t, n.Database, n.pending)
+}
+
+// AfterCommit makes the transaction's LISTEN and UNLISTEN statements take effect, or else undoes BeforeCommit.
+func (n *Channels) AfterCommit(committed bool) {
+	if committed {
+		n.applyChanges()
+	} else if len(n.changes) > 0 {
+		n.trimListener()
 	}
-	addsWrites := len(n.pending) > 0 || n.Tx.IsTracked()
-	if kv != nil {
-		if addsWrites && kv.HasWrites() {
-			return commit(ctx, kv)
-		}
-		if err := kv.Commit(ctx); err != nil {
-			return err
-		}
-	}
-	if !addsWrites {
-		return nil
-	}
-	// The notifications and the outcome are the only writes. They get a KV transaction of their own, so that the
-	// transaction may be read-only, and cannot fail because what it has read has changed.
-	return n.DB.Run(ctx, txn.Options{Name: "notify"}, commit)
 }
 
 // HasPending reports whether the transaction has notifications to send.

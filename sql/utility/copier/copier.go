@@ -135,7 +135,7 @@ func (cp *Copier) copyFrom(
 	}
 	// The client may send more data after the end marker \., which must be read and ignored.
 	if err := in.Finish(); err != nil {
-		return 0, in.Locate(cp.Control.Explain(ctx, err))
+		return 0, in.Locate(cp.Control.ClientError(ctx, err))
 	}
 	return rows, nil
 }
@@ -211,7 +211,7 @@ func (cp *Copier) Insert(
 		return build(cp.Tx.Catalog, t)
 	})
 	if err != nil {
-		return 0, in.Locate(cp.Control.Explain(ctx, err))
+		return 0, in.Locate(cp.Control.ClientError(ctx, err))
 	}
 	return rows, nil
 }
@@ -493,7 +493,7 @@ func (cp *Copier) Load(
 	env.Changed = nil // The transaction that owns the load counts the rows.
 	rows, err := runToEnd(ctx, env, insert)
 	if err != nil && pgerror.Code(err) != pgerror.UniqueViolation {
-		err = in.Locate(cp.Control.Explain(ctx, err))
+		err = in.Locate(cp.Control.ClientError(ctx, err))
 	}
 	return rows, err
 }
