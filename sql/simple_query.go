@@ -100,7 +100,7 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 		if list[begin].Syntax != s.kept.Dialect.Syntax() {
 			return list[begin].Statement.Offset, nil
 		}
-		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1 && !s.kept.Dialect.Rules().SeparateStatements)
+		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1)
 		if err != nil {
 			return 0, err
 		}
@@ -109,79 +109,96 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 	return len(text), nil
 }
 
-// runRetryUnit runs a prefix of list and returns its length. The prefix consists of the statements that must be retried
-// together after a retryable error: either all statements up to the end of the implicit transaction, or a single
-// statement in a transaction block. The parameter several is true if the query string has more than one statement.
-func (s *Session) runRetryUnit(ctx context.Context, list []*statement.Prepared, several bool) (n int, err error) {
-	rules := s.kept.Dialect.Rules()
+// retryUnit is the statements of a query string that are retried together: either all statements up to the end of the
+// implicit transaction, or a single statement in a transaction block. Its length is known only once it has run.
+type retryUnit struct {
+	// list is the rest of the query string. several is true if the whole string has more than one statement.
+	list    []*statement.Prepared
+	several bool
+	// output is the mark of the client's output at which the current attempt began, and done is the number of
+	// statements that it has completed.
+	output int64
+	done   int
+	// timed is the index of the statement whose timeout is running. Retrying that statement does not restart it.
+	timed int
+	// observed is the number of statements that are in the statistics. The time in which a retry repeats them counts
+	// for the statement that has failed.
+	observed int
+}
+
+// runRetryUnit runs the retryUnit at the start of list, and returns its length.
+func (s *Session) runRetryUnit(ctx context.Context, list []*statement.Prepared, several bool) (int, error) {
+	first, rules := list[0], s.kept.Dialect.Rules()
 	if rules.SeparateStatements {
-		list = list[:1]
+		list, several = list[:1], false
 	}
 	if rules.StatementHooks {
-		if err := s.kept.Dialect.BeforeStatement(ctx, &list[0].Statement); err != nil {
+		if err := s.kept.Dialect.BeforeStatement(ctx, &first.Statement); err != nil {
 			return 0, err
 		}
 	}
-	timed := 0 // the statement whose timeout is running; retrying that statement does not restart it
-	// A retry repeats statements that have already been recorded. That time counts for the statement that has failed.
-	recorded := 0
-	inBlockBefore, mark := s.tx.State == transaction.InBlock, s.client.Mark()
-	run := func() error {
-		mark = s.client.Mark()
-		for n = 0; ; {
-			if n > 0 {
-				s.types.StatementTime = s.server.now()
-			}
-			if n != timed {
-				timed = n
-				s.activity.RestartTimeout(s.kept.Settings.Current.StatementTimeout)
-			}
-			if !s.observer.Measuring() {
-				s.observer.Begin(list[n], nil, false)
-			}
-			ctx := s.StatementContext()
-			s.kept.Statements.Remaining = list[n:]
-			tag, err := s.runSimple(ctx, list[n], several)
-			s.kept.Statements.Remaining = nil
-			if err != nil {
-				return err
-			}
-			n++
-			// Commit the implicit transaction before sending CommandComplete for its last statement, so that the client
-			// sees an error instead if the commit fails.
-			if s.tx.State == transaction.Implicit && (n == len(list) || s.kept.Dialect.Rules().SeparateStatements) {
-				if err := s.control.Commit(ctx); err != nil {
-					return err
-				}
-			}
-			s.client.Complete(tag)
-			if n > recorded {
-				recorded = n
-				s.observer.End(tag.Rows, nil)
-			}
-			if s.tx.State != transaction.Implicit {
-				// A block has begun or ended, so the statements so far must not be retried with later ones.
-				return nil
-			}
-			s.tx.PreventReplay() // A BEGIN may follow, and only the statements after it are logged.
-		}
-	}
+	inBlockBefore := s.tx.State == transaction.InBlock
 	if s.tx.State == transaction.Implicit && s.tx.Pipelined {
 		s.tx.PreventReplay() // The log would omit these statements, which may begin a block.
 	}
-	err = s.retrier.Run(ctx, run)
+	u := retryUnit{list: list, several: several}
+	err := s.retrier.Run(ctx, func() error { return s.attemptRetryUnit(&u) })
 	s.observer.End(0, err)
 	if err != nil {
-		return n, err
+		return 0, err
 	}
 	if inBlockBefore {
-		s.retrier.Record(control.Step{Prepared: list[0], Query: s.kept.Statements.Query, Begin: mark})
+		s.retrier.Record(control.Step{Prepared: first, Query: s.kept.Statements.Query, Begin: u.output})
 		s.retrier.NoteDelivery()
 	}
 	if rules.StatementHooks {
-		s.kept.Dialect.AfterStatement(&list[0].Statement)
+		s.kept.Dialect.AfterStatement(&first.Statement)
 	}
-	return n, nil
+	return u.done, nil
+}
+
+// attemptRetryUnit runs a unit's statements from the first one, and commits their implicit transaction.
+func (s *Session) attemptRetryUnit(u *retryUnit) error {
+	u.output, u.done = s.client.Mark(), 0
+	for {
+		if u.done > 0 {
+			s.types.StatementTime = s.server.now()
+		}
+		if u.done != u.timed {
+			u.timed = u.done
+			s.activity.RestartTimeout(s.kept.Settings.Current.StatementTimeout)
+		}
+		p := u.list[u.done]
+		if !s.observer.Measuring() {
+			s.observer.Begin(p, nil, false)
+		}
+		ctx := s.StatementContext()
+		s.kept.Statements.Remaining = u.list[u.done:]
+		tag, err := s.runSimple(ctx, p, u.several)
+		s.kept.Statements.Remaining = nil
+		if err != nil {
+			return err
+		}
+		u.done++
+		// Commit the implicit transaction before sending CommandComplete for its last statement, so that the client
+		// sees an error instead if the commit fails. The statement may have changed the dialect.
+		isLast := u.done == len(u.list) || s.kept.Dialect.Rules().SeparateStatements
+		if isLast && s.tx.State == transaction.Implicit {
+			if err := s.control.Commit(ctx); err != nil {
+				return err
+			}
+		}
+		s.client.Complete(tag)
+		if u.done > u.observed {
+			u.observed = u.done
+			s.observer.End(tag.Rows, nil)
+		}
+		if s.tx.State != transaction.Implicit {
+			// A block has begun or ended, so the statements so far must not be retried with later ones.
+			return nil
+		}
+		s.tx.PreventReplay() // A BEGIN may follow, and only the statements after it are logged.
+	}
 }
 
 // runSimple runs one statement of a query string and returns its command tag.
