@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/sql/session/plans"
+	"github.com/cairndb/cairn/sql/session/planhistory"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
@@ -13,7 +13,8 @@ func TestPlanHistoryLimits(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	c := n.Connect(t, "")
 	prune := func(since time.Time) {
-		if err := plans.Prune(t.Context(), n.DB, plans.Limits{Since: since, Plans: 2, Periods: 3}); err != nil {
+		limits := planhistory.Limits{Since: since, Plans: 2, Periods: 3}
+		if err := planhistory.Prune(t.Context(), n.DB, limits); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -30,8 +30,8 @@ import (
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/observer"
+	"github.com/cairndb/cairn/sql/session/planhistory"
 	"github.com/cairndb/cairn/sql/session/planning"
-	"github.com/cairndb/cairn/sql/session/plans"
 	"github.com/cairndb/cairn/sql/session/statement"
 	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/settings"
@@ -123,7 +123,7 @@ type Server struct {
 	scans       catalog.ScanCounts
 	queue       *notify.Queue
 	statistics  *querystats.Store
-	planHistory *plans.Service
+	planHistory *planhistory.Service
 	contention  *querystats.ContentionLog
 	ended       querystats.History
 	exchange    *exec.Exchange // nil without Config.Peers
@@ -342,7 +342,7 @@ func (s *Server) startFeatures() {
 	}
 	s.features.Start()
 	s.changes = feature.ServiceOf[vacuum.Service](s.features)
-	s.planHistory = feature.ServiceOf[plans.Service](s.features)
+	s.planHistory = feature.ServiceOf[planhistory.Service](s.features)
 }
 
 // Features returns the node as features see it, which has their services.

@@ -100,7 +100,7 @@ var (
 	ProtectionPrefix = []byte("\x03protect/")
 	// StatisticsPrefix holds the table statistics of sql/catalog.
 	StatisticsPrefix = []byte("\x03statistics/")
-	// PlanHistoryPrefix holds the history of statements and their plans (sql/session/plans).
+	// PlanHistoryPrefix holds the history of statements and their plans (sql/session/planhistory).
 	PlanHistoryPrefix = []byte("\x03plan-history/")
 	// AdvisoryPrefix is the prefix of advisory locks. Its keys have intents but never values. See Advisory.
 	AdvisoryPrefix = []byte("\x03advisory/")

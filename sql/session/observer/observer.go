@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/monitor"
-	"github.com/cairndb/cairn/sql/session/plans"
+	"github.com/cairndb/cairn/sql/session/planhistory"
 	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/statement"
 	"github.com/cairndb/cairn/sql/session/transaction"
@@ -32,7 +32,7 @@ type Observer struct {
 	Contention  *querystats.ContentionLog
 	Ended       *querystats.History
 	Logger      *slog.Logger
-	PlanHistory *plans.Service
+	PlanHistory *planhistory.Service
 	Statistics  *querystats.Store
 	Request     *client.Request
 	Types       *types.Context
@@ -249,7 +249,7 @@ func (o *Observer) recordHistory() (planText string) {
 	if !x.InHistory || history.Record(x) {
 		return ""
 	}
-	d := plans.Description{Query: o.subject.DurableText()}
+	d := planhistory.Description{Query: o.subject.DurableText()}
 	if o.Plan != nil {
 		d.Plan, d.Hints = o.planText(o.Plan), o.Plan.Outline
 	}

@@ -110,7 +110,7 @@ var maintenanceWork = map[string]work{
 	"vacuum":      {start: "VACUUM\nVACUUM FULL\nANALYZE", reaches: indexFields + " StatisticsObject.Expressions"},
 	"consistency": {start: "SELECT cairn.check()", reaches: "Check.Expr"},
 	"branches":    {start: "SELECT cairn.create_branch('branched', 'SELF')"},
-	"plans":       {start: "SELECT cairn.pin_plan(1, hints => 'IndexScan(log computed)')"},
+	"planhistory": {start: "SELECT cairn.pin_plan(1, hints => 'IndexScan(log computed)')"},
 	"flashback": { // It must compute the indexes again, and check the new constraint.
 		start: `CREATE TABLE moment AS SELECT now()
 			DELETE FROM log

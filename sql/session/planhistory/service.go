@@ -1,10 +1,10 @@
-// Package plans keeps the history of statements and their plans, and lets an operator pin a plan to a statement.
+// Package planhistory keeps the history of statements and their plans, and lets an operator pin a plan to a statement.
 //
 //	execution ─→ Service.Record ─→ buffer ─→ Service.Flush ─→ KV records ─→ cairn.plan_history, statement_history
 //	cairn.pin_plan ─→ catalog.Database.Pins ─→ the hints with which sessions plan the statement
 //
 // All nodes add to the same records, in transactions. Service.flushing is taken before Service.mu.
-package plans
+package planhistory
 
 import (
 	"cmp"
