@@ -184,6 +184,9 @@ type Setting struct {
 	Choices                 []string
 }
 
+// NoTime stands for NULL in a timestamptz field of Activity or Lock.
+const NoTime = -1 << 63
+
 // Activity describes a session for pg_stat_activity and pg_locks. It is sent between nodes as JSON.
 type Activity struct {
 	PID             int32
@@ -196,7 +199,7 @@ type Activity struct {
 	Query           string
 	BackendStart    int64 // a timestamptz, as are the next three fields
 	QueryStart      int64
-	XactStart       int64 // math.MinInt64 outside a transaction
+	XactStart       int64 // NoTime outside a transaction
 	StateChange     int64
 	// Transaction is the ID of the open transaction or, if Ended is set, of the last one. It is empty if there is none.
 	Transaction string
@@ -243,6 +246,14 @@ type AdvisoryLock struct {
 	Shared   bool
 }
 
+// Mode returns the value of pg_locks.mode.
+func (l AdvisoryLock) Mode() string {
+	if l.Shared {
+		return "ShareLock"
+	}
+	return "ExclusiveLock"
+}
+
 // Lock is a row of pg_locks.
 type Lock struct {
 	Type        string // transactionid, virtualxid, relation, tuple or advisory
@@ -255,7 +266,7 @@ type Lock struct {
 	Mode        string
 	Advisory    AdvisoryLock
 	Granted     bool
-	WaitStart   int64 // a timestamptz, or math.MinInt64 if not waiting
+	WaitStart   int64 // a timestamptz, or NoTime if not waiting
 }
 
 // TransactionNumber derives an xid from the ID of a transaction, which is a random string. pg_locks and

@@ -82,7 +82,7 @@ func (af *AdvisoryLocks) AdvisoryUnlock(ctx context.Context, request types.Advis
 	released := af.Advisory.Release(ctx, lock)
 	if !released {
 		af.Notices.Send("WARNING",
-			pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", monitor.AdvisoryMode(lock)))
+			pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", lock.Mode()))
 	}
 	return released, nil
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/advisory"
 	"github.com/cairndb/cairn/sql/session/client"
-	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
@@ -97,7 +96,7 @@ func (a *Activity) Init() {
 	now := a.Now()
 	a.renewContext()
 	a.state = "idle"
-	a.backendStart, a.xactStart, a.QueryStart, a.stateChange = now, monitor.NoTime, now, now
+	a.backendStart, a.xactStart, a.QueryStart, a.stateChange = now, catalog.NoTime, now, now
 }
 
 func (a *Activity) renewContext() {
@@ -113,7 +112,7 @@ func (a *Activity) BeginStatement(text string, now int64, timeout time.Duration)
 	a.running = true
 	a.Meter.Begin()
 	a.state, a.query, a.QueryStart, a.stateChange = "active", shownText(text), now, now
-	if a.xactStart == monitor.NoTime {
+	if a.xactStart == catalog.NoTime {
 		a.xactStart = now
 	}
 	a.setTimeoutLocked(timeout)
@@ -150,7 +149,7 @@ func (a *Activity) EndStatement(state IdleState, at int64) context.Context {
 	a.Meter.End()
 	a.state, a.stateChange = string(state), at
 	if state == IdleOutside {
-		a.xactStart = monitor.NoTime
+		a.xactStart = catalog.NoTime
 	}
 	if a.Ctx.Err() != nil && a.Terminated.Load() == nil {
 		a.renewContext()

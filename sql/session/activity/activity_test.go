@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/advisory"
 	"github.com/cairndb/cairn/sql/session/client"
-	"github.com/cairndb/cairn/sql/session/monitor"
 )
 
 func newActivity(t *testing.T) *Activity {
@@ -91,7 +91,7 @@ func TestShownStates(t *testing.T) {
 	a.AwaitsAdmission.Store(true)
 	expect("active", "Admission", 1)
 	a.EndStatement(IdleOutside, 4)
-	expect("idle", "ClientRead", monitor.NoTime)
+	expect("idle", "ClientRead", catalog.NoTime)
 }
 
 func TestExportedSnapshots(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
@@ -255,8 +254,7 @@ func (a *Locks) Describe() (holder kvpb.TxnID, locks []catalog.AdvisoryLock) {
 		}
 	}
 	slices.SortFunc(locks, func(x, y catalog.AdvisoryLock) int {
-		return cmp.Or(bytes.Compare(keyOf(x), keyOf(y)),
-			cmp.Compare(monitor.AdvisoryMode(x), monitor.AdvisoryMode(y)))
+		return cmp.Or(bytes.Compare(keyOf(x), keyOf(y)), cmp.Compare(x.Mode(), y.Mode()))
 	})
 	return a.kvLocks.Transaction(), locks
 }

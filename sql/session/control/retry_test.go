@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/client"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestFailureOf(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/activity"
 	"github.com/cairndb/cairn/sql/types/limit"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func newChannels() *Channels {

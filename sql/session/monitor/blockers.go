@@ -129,7 +129,7 @@ func (m Monitor) describeKey(ctx context.Context, key []byte) string {
 // for the transaction that holds the row.
 func (m Monitor) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) string {
 	if text := describeAdvisory(edge.Wait.Key); text != "" {
-		return AdvisoryMode(catalog.AdvisoryLock{Shared: edge.Wait.Strength == kvpb.LockShare}) + " on " + text
+		return catalog.AdvisoryLock{Shared: edge.Wait.Strength == kvpb.LockShare}.Mode() + " on " + text
 	}
 	if isTableLock(edge.Wait.Key) {
 		id, _, _, _ := keys.DecodeIndex(edge.Wait.Key)

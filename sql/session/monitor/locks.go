@@ -127,7 +127,8 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 		a := &p.sessions[i]
 		for _, l := range a.Advisory {
 			rows = append(rows, catalog.Lock{
-				Type: "advisory", Advisory: l, PID: a.PID, Mode: AdvisoryMode(l), Granted: true, WaitStart: NoTime,
+				Type: "advisory", Advisory: l, PID: a.PID, Mode: l.Mode(), Granted: true,
+				WaitStart: catalog.NoTime,
 			})
 		}
 		if a.Transaction == "" || a.Ended {
@@ -136,16 +137,17 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 		for _, t := range a.Tables {
 			rows = append(rows, catalog.Lock{
 				Type: "relation", Database: a.Database, Relation: catalog.ID(t.ID), PID: a.PID, Mode: t.Mode.String(),
-				Granted: true, WaitStart: NoTime,
+				Granted: true, WaitStart: catalog.NoTime,
 			})
 		}
 		rows = append(rows, catalog.Lock{
 			Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock", Granted: true,
-			WaitStart: NoTime,
+			WaitStart: catalog.NoTime,
 		})
 		if a.XID != 0 {
 			rows = append(rows, catalog.Lock{
-				Type: "transactionid", XID: a.XID, PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: NoTime,
+				Type: "transactionid", XID: a.XID, PID: a.PID, Mode: "ExclusiveLock", Granted: true,
+				WaitStart: catalog.NoTime,
 			})
 		}
 	}
@@ -175,7 +177,7 @@ func (p *lockSnapshot) appendWaiter(
 			Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare,
 		}
 		return append(rows, catalog.Lock{
-			Type: "advisory", Advisory: l, PID: session.PID, Mode: AdvisoryMode(l), WaitStart: since,
+			Type: "advisory", Advisory: l, PID: session.PID, Mode: l.Mode(), WaitStart: since,
 		})
 	}
 	if isTableLock(k.Key) {
@@ -192,7 +194,7 @@ func (p *lockSnapshot) appendWaiter(
 		l := catalog.Lock{
 			Type: "tuple", Database: session.Database, Relation: table, Page: int64(place >> 33),
 			Tuple: int64(place&0x7ffe) + 1, PID: session.PID, Mode: tupleModes[min(int(w.Strength), len(tupleModes)-1)],
-			Granted: !queued, WaitStart: NoTime,
+			Granted: !queued, WaitStart: catalog.NoTime,
 		}
 		if queued {
 			l.WaitStart = since
@@ -203,14 +205,6 @@ func (p *lockSnapshot) appendWaiter(
 	return append(rows, catalog.Lock{
 		Type: "transactionid", XID: p.xidOf(w.BlockedBy[0]), PID: session.PID, Mode: "ShareLock", WaitStart: since,
 	})
-}
-
-// AdvisoryMode returns the name of the mode of an advisory lock.
-func AdvisoryMode(l catalog.AdvisoryLock) string {
-	if l.Shared {
-		return "ShareLock"
-	}
-	return "ExclusiveLock"
 }
 
 // describeAdvisory formats the key of an advisory lock as PostgreSQL does: the database, the two halves of the number,

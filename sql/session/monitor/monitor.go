@@ -65,9 +65,6 @@ func (m Monitor) Scans(ctx context.Context) map[catalog.ID]catalog.ScanCount {
 	return m.Session.Node().Peers.AskAll(ctx, &peer.Request{Scans: true}).Scans
 }
 
-// NoTime represents an unknown timestamptz.
-const NoTime = -1 << 63
-
 // hiddenQuery replaces the statements of sessions that the current user may not inspect.
 const hiddenQuery = "<insufficient privilege>"
 
@@ -84,7 +81,8 @@ func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	*a = catalog.Activity{
 		PID: a.PID, Database: a.Database, User: a.User, ApplicationName: a.ApplicationName, Query: hiddenQuery,
 		Transaction: a.Transaction, Ended: a.Ended, XID: a.XID, Progress: a.Progress,
-		BackendStart: NoTime, QueryStart: NoTime, XactStart: NoTime, StateChange: NoTime,
+		BackendStart: catalog.NoTime, QueryStart: catalog.NoTime, XactStart: catalog.NoTime,
+		StateChange: catalog.NoTime,
 	}
 }
 

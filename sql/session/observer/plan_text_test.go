@@ -1,6 +1,10 @@
 package observer
 
-import "testing"
+import (
+	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
+)
 
 func TestWithoutConstants(t *testing.T) {
 	for _, c := range []struct{ plan, want string }{

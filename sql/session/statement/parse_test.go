@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestQueriesThatShareAnEntry(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"fmt"
-	"math"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -281,9 +280,9 @@ func activityRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// timestampOrNull returns a timestamptz datum, or NULL for math.MinInt64.
+// timestampOrNull returns a timestamptz datum, or NULL for catalog.NoTime.
 func timestampOrNull(t int64) types.Datum {
-	if t == math.MinInt64 {
+	if t == catalog.NoTime {
 		return types.DNull
 	}
 	return types.Int(t)
