@@ -19,7 +19,7 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, 
 	for i, s := range spans {
 		restricted[i] = pebble.CheckpointSpan(s)
 	}
-	if err := e.State.Checkpoint(dir, pebble.WithRestrictToSpans(restricted)); err != nil {
+	if err := e.State.db.Checkpoint(dir, pebble.WithRestrictToSpans(restricted)); err != nil {
 		e.noteLostFiles()
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, 
 // noteLostFiles looks for SSTables that are missing or truncated. They make a checkpoint fail, but Pebble does not
 // report that as corruption.
 func (e *Engines) noteLostFiles() {
-	files, _ := e.filesOf(e.State.DB, stateDir)
+	files, _ := e.filesOf(e.State.db, stateDir)
 	for _, f := range files {
 		file, err := e.FS.Open(f.path) // This checks the footer.
 		if err == nil {

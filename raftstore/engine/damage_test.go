@@ -45,7 +45,7 @@ func commit(t *testing.T, e *engine.Engines, from, to, valueBytes int) {
 	}
 }
 
-func count(t *testing.T, db *pebble.DB) (n int) {
+func count(t *testing.T, db engine.Reader) (n int) {
 	t.Helper()
 	iter, err := db.NewIter(nil)
 	must(t, err)
@@ -107,7 +107,7 @@ func TestDamageIsNeverSilent(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s %s: %v", action, file, err)
 			}
-			if logKeys, stateKeys := count(t, e.Log.DB), count(t, e.State.DB); logKeys != 300 || stateKeys != 3 {
+			if logKeys, stateKeys := count(t, e.Log.DB), count(t, e.State); logKeys != 300 || stateKeys != 3 {
 				t.Errorf("%s %s: the store opens with %d of 300 and %d of 3 keys", action, file, logKeys, stateKeys)
 			}
 			must(t, e.Close())

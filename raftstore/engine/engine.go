@@ -510,7 +510,7 @@ func (e *Engines) release() (err error) {
 
 // IsEmpty reports whether neither database contains a key.
 func (e *Engines) IsEmpty() (bool, error) {
-	for _, db := range []*pebble.DB{e.Log.DB, e.State.DB} {
+	for _, db := range []*pebble.DB{e.Log.DB, e.State.db} {
 		iter, err := db.NewIter(nil)
 		if err != nil {
 			return false, err

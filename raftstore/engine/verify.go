@@ -39,7 +39,7 @@ type SSTableFile struct {
 // SSTableFiles returns the files of both databases in order.
 func (e *Engines) SSTableFiles() ([]SSTableFile, error) {
 	log, logErr := e.filesOf(e.Log.DB, logDir)
-	state, stateErr := e.filesOf(e.State.DB, stateDir)
+	state, stateErr := e.filesOf(e.State.db, stateDir)
 	return append(log, state...), errors.Join(logErr, stateErr)
 }
 
