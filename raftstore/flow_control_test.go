@@ -353,7 +353,7 @@ func TestLogIsReadInPages(t *testing.T) {
 	if err := writeLog(batch, 1, entriesOf(11, 5000, 1000), &raftpb.HardState{}, 10); err != nil {
 		t.Fatal(err)
 	}
-	if err := batch.Commit(pebble.Sync); err != nil {
+	if err := engines.Log.Commit(batch, pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := engines.Log.Flush(); err != nil { // Opening the engine would flush too.

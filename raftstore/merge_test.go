@@ -413,7 +413,7 @@ func setOne(m *machine, d *kvpb.RangeDescriptor) error {
 	if err := setReplica(batch, d.Range, kindDescriptor, d.Append(nil)); err != nil {
 		return err
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := m.store.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	return m.store.Engines.State.Flush()

@@ -121,7 +121,7 @@ func TestApplyRecovery(t *testing.T) {
 		entry := &raftpb.Entry{Index: &index, Term: proto.Uint64(6), Data: c.Append(nil)}
 		must(writeLog(log, 1, []*raftpb.Entry{entry}, nil, 0))
 	}
-	must(errors.Join(state.Commit(pebble.NoSync), e.Log.Commit(log, pebble.Sync)))
+	must(errors.Join(e.State.Commit(state), e.Log.Commit(log, pebble.Sync)))
 
 	planFor := func(r ReplicaReport) *RecoveryPlan {
 		plan, err := PlanRecovery([]StoreReport{{Node: 1, Store: 1, Replicas: []ReplicaReport{r}}})

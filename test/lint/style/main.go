@@ -13,6 +13,7 @@
 //   - The header of an if statement hides no assignment.
 //   - cmp.Or does not put steps that can fail in sequence, because it evaluates all its arguments.
 //   - Only Datum.Array asserts that a datum holds a decoded array.
+//   - A Pebble batch is committed through its engine, and not with its own Commit.
 //   - No test sleeps, measures a duration or sets a time limit of its own outside virtual time.
 package main
 

@@ -57,6 +57,10 @@ func TestUnplainStatements(t *testing.T) {
 		"_ = d.Ref.(*types.Range)": 0,
 		"_ = d.Ref.(*types.Array)": 1,
 		"_ = d.Ref.(*Array)":       1,
+
+		"state.Commit(b)":            0,
+		"log.Commit(b, pebble.Sync)": 0,
+		"b.Commit(pebble.NoSync)":    1,
 	} {
 		got, err := unplainStatements(fstest.MapFS{
 			"a/a.go": {Data: []byte(declarations)}, "b/b.go": {Data: []byte("package b; func g() {" + statement + "}")},

@@ -54,6 +54,9 @@ func adviceOn(n ast.Node, file string, steps map[string]bool) string {
 		if sequencesSteps(n, steps) {
 			return "cmp.Or runs a step even if an earlier one has failed; check each error in a statement of its own"
 		}
+		if commitsPebbleBatch(n) {
+			return "a batch's own Commit bypasses the row cache and the log's mutex; call State.Commit or Log.Commit"
+		}
 	case *ast.TypeAssertExpr:
 		if assertsArray(n) && file != "sql/types/datum.go" {
 			return "the assertion fails for an array that has not been decoded yet; call Datum.Array"
@@ -124,6 +127,14 @@ func stepNames(files []*ast.File) map[string]bool {
 		delete(names, harmless)
 	}
 	return names
+}
+
+// commitsPebbleBatch reports whether call has the form b.Commit(o), where o is one of Pebble's write options.
+func commitsPebbleBatch(call *ast.CallExpr) bool {
+	if lastName(call.Fun) != "Commit" || len(call.Args) != 1 {
+		return false
+	}
+	return slices.Contains([]string{"pebble.Sync", "pebble.NoSync", "nil"}, types.ExprString(call.Args[0]))
 }
 
 // assertsArray reports whether a has the form d.Ref.(*types.Array).
