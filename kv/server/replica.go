@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
@@ -317,4 +318,14 @@ func loadGCThreshold(from engine.Reader, start []byte) (ts hlc.Timestamp, err er
 	}
 	defer closer.Close()
 	return decodeTimestamp(value)
+}
+
+// decodeTimestamp reads 8 bytes of wall time and 4 of logical time.
+func decodeTimestamp(b []byte) (hlc.Timestamp, error) {
+	if len(b) != 12 {
+		return hlc.Timestamp{}, errors.New("malformed timestamp")
+	}
+	return hlc.Timestamp{
+		WallTime: int64(binary.BigEndian.Uint64(b)), Logical: int32(binary.BigEndian.Uint32(b[8:])),
+	}, nil
 }
