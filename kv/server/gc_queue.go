@@ -23,8 +23,8 @@ type gcState struct {
 	next, nextRecords atomic.Int64
 	// index is the applied index before the last pass.
 	index atomic.Uint64
-	// remaining is the amount of garbage that was too recent to collect in the last pass.
-	remaining atomic.Int64
+	// leftGarbage is set if some garbage was too recent to collect in the last pass.
+	leftGarbage atomic.Bool
 	// due is the wall time that the GC threshold must reach before a pass can collect anything.
 	due atomic.Int64
 	// swept describes the last complete pass over a large range, or is nil.
@@ -86,8 +86,7 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 		r.gc.next.Store(now.WallTime + int64(pause))
 		r.gc.index.Store(index)
 	}
-	if r.gc.remaining.Load() > 0 {
-		// Some garbage is still too recent.
+	if r.gc.leftGarbage.Load() {
 		again = s.gcPause(r)
 		if unused {
 			again = s.ttl(r)

@@ -83,7 +83,7 @@ func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 	switch {
 	case versions <= 0:
 		return false
-	case r.gc.index.Load() != 0 && r.gc.index.Load() == r.raft.AppliedIndex() && r.gc.remaining.Load() == 0:
+	case r.gc.index.Load() != 0 && r.gc.index.Load() == r.raft.AppliedIndex() && !r.gc.leftGarbage.Load():
 		return false // The range has not changed since the last pass.
 	case (dead < smallGarbage && versions < fewVersions) || dead < stats.LiveBytes/garbageShare:
 		return now.WallTime >= max(r.gc.next.Load(), s.queues.started)+int64(s.ttl(r))
@@ -144,7 +144,7 @@ func (s *Server) collectVersions(
 	}
 	if threshold.WallTime < r.gc.due.Load() {
 		// Keep the range in the queue even if no pass has counted its garbage.
-		r.gc.remaining.Store(max(r.gc.remaining.Load(), 1))
+		r.gc.leftGarbage.Store(true)
 		return nil
 	}
 	last := r.gc.swept.Load()
@@ -179,7 +179,7 @@ func (s *Server) collectVersions(
 		r.gc.swept.Store(&sweep{threshold: threshold, end: bounds.End, full: last.full})
 	}
 	r.gc.due.Store(due.WallTime)
-	r.gc.remaining.Store(remaining)
+	r.gc.leftGarbage.Store(remaining > 0)
 	return nil
 }
 
