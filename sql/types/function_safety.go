@@ -13,18 +13,28 @@ import (
 //go:embed pgdata/function_safety.tsv
 var functionSafetyData string
 
-var functionSafety = sync.OnceValue(func() map[string][]string {
-	rows := map[string][]string{}
+// safety has the columns proparallel and proleakproof of pg_proc.
+type safety struct {
+	parallel  byte
+	leakproof bool
+}
+
+var functionSafety = sync.OnceValue(func() map[OID]safety {
+	byOID := map[OID]safety{}
 	for _, c := range pgdata.Rows(functionSafetyData) {
-		rows[c[0]] = c
+		oid, err := strconv.ParseUint(c[0], 10, 32)
+		if err != nil {
+			panic("types: function_safety.tsv: " + c[0])
+		}
+		byOID[OID(oid)] = safety{parallel: c[1][0], leakproof: c[2] == "t"}
 	}
-	return rows
+	return byOID
 })
 
 // DeclaredSafety returns pg_proc.proparallel and pg_proc.proleakproof of a built-in function.
 func (o *Overload) DeclaredSafety() (parallel byte, leakproof bool) {
-	if c, ok := functionSafety()[strconv.Itoa(int(o.OID))]; ok {
-		return c[1][0], c[2] == "t"
+	if s, ok := functionSafety()[o.OID]; ok {
+		return s.parallel, s.leakproof
 	}
 	return 's', false
 }
