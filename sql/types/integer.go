@@ -13,6 +13,9 @@ import (
 )
 
 func parseInteger(t *T, text string) (Datum, error) {
+	if v, err := strconv.ParseInt(text, 10, int(t.Size)*8); err == nil {
+		return Int(v), nil
+	}
 	s, err := plainNumber(ascii.TrimSpace(text))
 	if err != nil {
 		return DNull, outOfRange(t, text)
