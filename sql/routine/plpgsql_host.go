@@ -133,24 +133,18 @@ func (h routineHost) CloseCursor(name string) error {
 // TypeByName implements types.RoutineFunctions.
 func (rn *Runner) TypeByName(ctx context.Context, name string) (*types.T, error) {
 	host := routineHost{rn}
-	statements, err := host.Parse(ctx, "SELECT CAST(NULL AS "+name+"\n)")
+	parsed, err := plpgsql.ParseTypeName(ctx, host, name+"\n") // The name may end in a comment.
 	if err != nil && pgerror.Code(err) != pgerror.Syntax {
 		return nil, err
 	}
-	if len(statements) == 1 {
-		query, _ := statements[0].AST.(*parser.Select)
-		if query != nil && len(query.Targets) == 1 {
-			cast, _ := query.Targets[0].Expression.(*parser.Cast)
-			if cast != nil && !cast.Type.SetOf {
-				t, err := host.ResolveType(ctx, cast.Type)
-				if err != nil {
-					return nil, client.Error(err).WithPosition(0)
-				}
-				return t, nil
-			}
-		}
+	if parsed == nil {
+		return nil, pgerror.Newf(pgerror.Syntax, "invalid type name \"%s\"", name)
 	}
-	return nil, pgerror.Newf(pgerror.Syntax, "invalid type name \"%s\"", name)
+	t, err := host.ResolveType(ctx, parsed)
+	if err != nil {
+		return nil, client.Error(err).WithPosition(0)
+	}
+	return t, nil
 }
 
 // DomainViolation implements types.RoutineFunctions.

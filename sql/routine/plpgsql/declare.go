@@ -1,6 +1,7 @@
 package plpgsql
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -159,16 +160,35 @@ func (c *compiler) dataType() *types.T {
 	return c.namedType(first, c.textOf(s))
 }
 
+// typeNamePrefix begins the statement in which ParseTypeName parses a name.
+const typeNamePrefix = "SELECT CAST(NULL AS "
+
+// ParseTypeName parses the name of a type as it is written in a cast. It returns the errors of Host.Parse, and nil if
+// the text is valid SQL but not just such a name.
+func ParseTypeName(ctx context.Context, host Host, text string) (*parser.TypeName, error) {
+	statements, err := host.Parse(ctx, typeNamePrefix+text+")")
+	if err != nil || len(statements) != 1 {
+		return nil, err
+	}
+	query, _ := statements[0].AST.(*parser.Select)
+	if query == nil || len(query.Targets) != 1 {
+		return nil, nil
+	}
+	cast, _ := query.Targets[0].Expression.(*parser.Cast)
+	if cast == nil || cast.Type.SetOf {
+		return nil, nil
+	}
+	return cast.Type, nil
+}
+
 // namedType resolves the text of a type's name, which begins at the token first.
 func (c *compiler) namedType(first token, text string) *types.T {
-	const prefix = "SELECT CAST(NULL AS "
-	statements, err := c.host.Parse(c.ctx, prefix+text+")")
-	c.check(c.relocate(err, first, int32(len(prefix))))
-	cast, ok := statements[0].AST.(*parser.Select).Targets[0].Expression.(*parser.Cast)
-	if !ok || cast.Type.SetOf {
+	name, err := ParseTypeName(c.ctx, c.host, text)
+	c.check(c.relocate(err, first, int32(len(typeNamePrefix))))
+	if name == nil {
 		c.failAt(first, pgerror.Syntax, "invalid type name \"%s\"", text)
 	}
-	t, err := c.host.ResolveType(c.ctx, cast.Type)
+	t, err := c.host.ResolveType(c.ctx, name)
 	c.check(c.relocate(err, first, 0))
 	return t
 }
