@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -85,11 +86,4 @@ type Connection interface {
 }
 
 // Statement is a statement with its parameters, which are given as in a Bind message.
-type Statement struct {
-	// Owner is the role that runs it. If that is empty, it has the privileges of Login.User and can call no routine.
-	Owner   string
-	Text    string
-	Types   []types.OID
-	Values  [][]byte
-	Formats []int16
-}
+type Statement = subscription.Statement

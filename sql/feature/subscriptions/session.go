@@ -47,10 +47,6 @@ func connect(
 // session implements subscription.Session.
 type session struct{ feature.Connection }
 
-func (s session) Exec(statement *subscription.Statement) (int64, error) {
-	return s.Connection.Exec((*feature.Statement)(statement))
-}
-
 func (s session) Copy(c *subscription.Copy, finish func(context.Context, *txn.Txn, int64) error) error {
 	table := &parser.TableName{Position: parser.NoPosition, Schema: c.Table.Schema, Name: c.Table.Table}
 	n := &parser.Copy{From: true, Table: table, Columns: c.Columns}
