@@ -158,7 +158,7 @@ func (rt *Retrier) situation(ctx context.Context, w *work, err error) attempt.Si
 		},
 		Locks: attempt.Locks{
 			LockedRows: ctl.Tx.LockedRows, Reservable: len(w.reservation.tables) > 0, Youngest: isYoungest(err),
-			HoldsAdvisoryLock: ctl.Advisory.HoldsAny(), TookAdvisoryLock: ctl.Advisory.Latest() != w.from.advisory,
+			HoldsAdvisoryLock: ctl.Advisory.HoldsAny(), TookAdvisoryLock: ctl.tookAdvisoryLock(w.from),
 		},
 	}
 	if w.replay != nil {
@@ -247,8 +247,11 @@ func (rt *Retrier) restart(ctx context.Context, w *work, next attempt.Decision, 
 	if txn.IsDeadlock(cause) {
 		ctl.Counters.Deadlocks.Add(1)
 	}
-	if w.decider.Reserved {
-		ctl.RollbackKV() // A restart would keep the reservations.
+	// A restart would keep the reservations. After an advisory lock it releases the row locks, and other transactions
+	// should not have to wait for that until the end of the pause.
+	if w.decider.Reserved || ctl.tookAdvisoryLock(w.from) {
+		ctl.Audit.EndTransaction(endedByRetry)
+		ctl.RollbackKV()
 	}
 	if err := backOff(ctx, next.MaxDelay); err != nil {
 		return err

@@ -198,15 +198,21 @@ func (ctl *Control) rewindToSavepoint(ctx context.Context, t *transactionMark) e
 
 // restartTransaction begins the transaction again, as if the client had.
 func (ctl *Control) restartTransaction(to *Mark) {
-	ctl.Audit.EndTransaction("rolled back for a retry")
+	ctl.Audit.EndTransaction(endedByRetry)
 	ctl.Observer.CountRetry()
 	// Keeping row locks while the advisory locks are released would invert the order in which the client takes them.
-	tookAdvisoryLock := ctl.Advisory.Latest() != to.advisory
-	if ctl.Tx.RanDDL || ctl.Tx.Modes != to.transaction.modes || tookAdvisoryLock {
+	if ctl.Tx.RanDDL || ctl.Tx.Modes != to.transaction.modes || ctl.tookAdvisoryLock(to) {
 		ctl.RollbackKV()
 	}
 	ctl.truncateSavepoints(0)
 	ctl.Tx.Restart(to.transaction.state, to.transaction.modes)
+}
+
+// endedByRetry is the outcome in the audit log of a transaction that runs again.
+const endedByRetry = "rolled back for a retry"
+
+func (ctl *Control) tookAdvisoryLock(since *Mark) bool {
+	return ctl.Advisory.Latest() != since.advisory
 }
 
 // rewindForRetry restores what a rollback would leave as it is, such as the positions in large objects and the names of
