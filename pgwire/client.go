@@ -39,6 +39,9 @@ func (c *connection) Notice(severity string, e *pgerror.Error) {
 
 // SendNoticesWithin implements client.Connection.
 func (c *connection) SendNoticesWithin(delay time.Duration) {
+	if c.session == nil {
+		return // The notices of a login trigger must not overtake AuthenticationOk.
+	}
 	if w := &c.writer; w.pending == nil && w.err == nil && w.heldUntil == 0 {
 		w.notices.schedule(w.sink, w.out, delay)
 	}
@@ -57,7 +60,12 @@ func (c *connection) chargeOutput() {
 func (c *connection) Full() bool { return c.writer.full() }
 
 // Flush implements client.Connection.
-func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
+func (c *connection) Flush() error {
+	if c.session == nil { // A login trigger is running, and startupTimeout bounds the wait.
+		return c.writer.flush()
+	}
+	return c.writer.flushDuring(c.session.StatementContext())
+}
 
 // Mark implements client.Connection.
 func (c *connection) Mark() int64 { return c.writer.mark() }

@@ -68,6 +68,7 @@ func (s *Session) login() (database *catalog.Database, err error) {
 // clients do not expect one while they connect.
 func (s *Session) fireLoginTriggers() error {
 	return s.runExtended("", func(ctx context.Context) error {
+		s.activity.RestartTimeout(0) // As in PostgreSQL, statement_timeout does not apply.
 		return s.retrier.RunFirst(ctx, attempt.Login, func() error {
 			if err := s.tx.BeginStatement(ctx); err != nil {
 				return err

@@ -1,10 +1,13 @@
 package sql_test
 
 import (
+	"fmt"
+	"net"
 	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 )
@@ -40,6 +43,48 @@ func TestLoginTriggers(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s%s: got %s, want %s", c.user, c.options, got, c.want)
 		}
+	}
+}
+
+// libpq accepts no notice before AuthenticationOk, however early the server would send those of a statement.
+func TestNoticesOfLoginTriggers(t *testing.T) {
+	for name, body := range map[string]string{
+		"slow":  "RAISE NOTICE 'welcome'; PERFORM pg_sleep(0.7)",
+		"large": "RAISE NOTICE '%', repeat('x', 300000)",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			address, ctx := sqlscript.StartNode(t).Address, t.Context()
+			owner, err := pgx.Connect(ctx, "postgres://postgres@"+address+"/postgres?sslmode=disable")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer owner.Close(ctx)
+			_, err = owner.Exec(ctx, "CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN "+body+
+				"; END$$; CREATE EVENT TRIGGER f ON login EXECUTE FUNCTION f()")
+			if err != nil {
+				t.Fatal(err)
+			}
+			conn, err := net.Dial("tcp", address)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			client := pgproto3.NewFrontend(conn, conn)
+			client.Send(&pgproto3.StartupMessage{
+				ProtocolVersion: pgproto3.ProtocolVersion30,
+				Parameters:      map[string]string{"user": "postgres", "statement_timeout": "1"},
+			})
+			if err := client.Flush(); err != nil {
+				t.Fatal(err)
+			}
+			for _, want := range []string{"AuthenticationOk", "NoticeResponse", "ParameterStatus"} {
+				got, err := client.Receive()
+				if err != nil || fmt.Sprintf("%T", got) != "*pgproto3."+want {
+					t.Fatalf("got %T, %v; want %s", got, err, want)
+				}
+			}
+		})
 	}
 }
 
