@@ -85,13 +85,17 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	defer func() { b.inlined = inlined }()
 	uses, err := b.inner(func() error {
 		var d demand
+		var goal rowGoal
 		stopsAtMatch := e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison))
 		if e.Kind == plan.Exists || e.Kind == plan.All || stopsAtMatch {
 			d = nextRowOnly
 		} else if e.Kind == plan.One {
 			d = func() int { return 2 } // A second row is an error.
 		}
-		if q.query, inner, err = b.buildFor(d, rowGoal{}, e.Query); err != nil {
+		if e.Kind == plan.Exists {
+			goal = goalOf(1, e.Query)
+		}
+		if q.query, inner, err = b.buildFor(d, goal, e.Query); err != nil {
 			return err
 		}
 		queryIsVolatile = b.effects.calls > calls

@@ -20,6 +20,10 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	if n.Method == plan.Merge || n.BindsValues() {
 		goal = b.goal
 	}
+	lazy := mayStopEarly(n, b.goal)
+	if lazy {
+		goal = goalOf(firstPageRows, n.Right)
+	}
 	uses, err := b.inner(func() (err error) {
 		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), goal, n.Right)
 		return err
@@ -27,6 +31,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	lazy = lazy && b.effects.calls == before.calls // Volatile calls would be interleaved with those of other nodes.
 	lateral := false
 	var outer []outerUse
 	for _, id := range uses.columns {
@@ -83,7 +88,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 			storedJoin: base, group: newSpool(b.rt, rightSchema.types()), key: newRowStore(b.rt, key.types()),
 		}, out, nil
 	}
-	j, err := b.hashJoin(n, base, leftSchema, rightSchema)
+	j, err := b.hashJoin(n, base, leftSchema, rightSchema, lazy)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -99,7 +104,7 @@ func demandOnRight(n *plan.Join, left demand) demand {
 	case n.Lateral || n.Method == plan.Merge:
 		return left
 	}
-	return nil // The right input is read completely before the first row is joined.
+	return nil // Whole batches of the right input are stored, usually all of them.
 }
 
 // storedJoin is the state shared by the hash and merge joins, which buffer rows of the right input.

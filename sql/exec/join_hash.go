@@ -37,9 +37,12 @@ type hashJoin struct {
 	peak         int64 // in bytes
 	bloomColumns []bloomColumn
 	spilled      bool // the right input did not fit in memory
+	lazy         lazyRight
 }
 
-func (b *builder) hashJoin(n *plan.Join, base storedJoin, leftSchema, rightSchema schema) (*hashJoin, error) {
+func (b *builder) hashJoin(
+	n *plan.Join, base storedJoin, leftSchema, rightSchema schema, lazy bool,
+) (*hashJoin, error) {
 	if base.nullAware && len(n.EqualLeft) == 0 {
 		if len(n.On) != 1 {
 			return nil, internalf("a null-aware join without equality columns")
@@ -57,8 +60,11 @@ func (b *builder) hashJoin(n *plan.Join, base storedJoin, leftSchema, rightSchem
 		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
 		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0,
 	}
-	j.bloomColumns = b.bloomColumns(n, j)
-	b.allowAnyOrder(n.Right)
+	j.lazy.enabled = lazy
+	if !lazy {
+		j.bloomColumns = b.bloomColumns(n, j)
+		b.allowAnyOrder(n.Right)
+	}
 	return j, nil
 }
 
@@ -76,6 +82,7 @@ func (j *hashJoin) reset() {
 	j.output.reset()
 	j.clear()
 	j.peak, j.spilled = 0, false
+	j.lazy = lazyRight{enabled: j.lazy.enabled, growing: j.lazy.enabled}
 }
 
 // clear discards the right rows in memory, before the next block or partition is read.
@@ -119,6 +126,10 @@ func (j *hashJoin) nextLeft(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (j *hashJoin) leftInput(ctx context.Context) (*vector.Batch, error) {
+	if b := j.lazy.unread; b != nil {
+		j.lazy.unread = nil
+		return b, nil
+	}
 	if j.spill.reading() {
 		return j.spill.read(leftSide)
 	}
@@ -126,14 +137,15 @@ func (j *hashJoin) leftInput(ctx context.Context) (*vector.Batch, error) {
 }
 
 // build reads the right side into memory. If it does not fit, build partitions the inputs or stops at the end of a
-// block.
+// block. A lazy join only doubles the rows that it has.
 func (j *hashJoin) build(ctx context.Context) error {
-	for {
+	for enough := 2 * j.store.length; !j.lazy.growing || j.store.length <= enough; {
 		b, err := j.nextRight(ctx)
 		if err != nil {
 			return err
 		}
 		if b == nil {
+			j.lazy.growing = false
 			break
 		}
 		if j.table != nil {
@@ -158,7 +170,7 @@ func (j *hashJoin) build(ctx context.Context) error {
 		if fits {
 			continue
 		}
-		j.spilled = true
+		j.spilled, j.lazy.growing = true, false
 		if j.table == nil || j.nullAware || j.blocks.active || j.spill.current.skewed ||
 			j.spill.current.depth == maxDepth {
 			if err := j.endBlock(ctx); err != nil {
@@ -202,10 +214,13 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 
 func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
+		if j.lazy.starved {
+			j.wantMoreRight()
+		}
 		if err := j.prepare(ctx); err != nil {
 			return nil, err
 		}
-		for !j.drained {
+		for !j.drained && !j.lazy.starved {
 			if j.input == nil {
 				b, err := j.nextLeft(ctx)
 				if err != nil {
@@ -228,11 +243,14 @@ func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			if done {
 				j.input = nil
 			} else if j.begun && j.output.decided() {
-				j.next = -1
+				j.next, j.lazy.starved, j.lazy.settled = -1, false, true
 			}
 			if out != nil {
 				return out, nil
 			}
+		}
+		if j.lazy.starved {
+			continue
 		}
 		if out := j.unmatched(); out != nil {
 			return out, nil
@@ -267,6 +285,7 @@ func (j *hashJoin) addCandidates() (done bool) {
 		i := j.input.Row(j.row)
 		if !j.begun {
 			j.begun, j.next, j.nullAt = true, j.firstCandidate(i), 0
+			j.lazy.seen, j.lazy.settled = 0, j.lazy.growing && !j.nullEqual && j.table != nil && anyNull(j.keys, i)
 		}
 		for j.next >= 0 {
 			if j.output.full() {
@@ -275,11 +294,15 @@ func (j *hashJoin) addCandidates() (done bool) {
 			j.output.addSlot(j.input, i, false, j.next)
 			j.next = j.following(i)
 			if j.firstDecides {
-				j.next = -1
+				j.next, j.lazy.settled = -1, true
 			}
 			if j.table == nil && !j.output.yieldsRight() && j.next >= firstTested && j.next&(j.next-1) == 0 {
 				return false
 			}
+		}
+		if j.lazy.growing && !j.lazy.settled {
+			j.lazy.starved = true
+			return false
 		}
 		for ; j.nullAware && j.nullAt < len(j.nullRows); j.nullAt++ {
 			if j.output.full() {
@@ -298,10 +321,10 @@ func (j *hashJoin) addCandidates() (done bool) {
 
 func (j *hashJoin) firstCandidate(i int) int32 {
 	if j.table == nil || (j.nullAware && anyNull(j.keys, i)) {
-		if j.store.length == 0 {
+		if int(j.lazy.seen) == j.store.length {
 			return -1
 		}
-		return 0
+		return j.lazy.seen
 	}
 	if !j.nullEqual && anyNull(j.keys, i) {
 		return -1

@@ -24,6 +24,7 @@ func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
 	l.counted = true
 	right, wanted := tableSchema(n.Table, n.Columns)
 	j := &lookupJoin{lookupReader: l}
+	l.fetcher.firstOnly = (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0
 	if j.decoder, err = b.rt.newDecoder(j.layout, wanted); err != nil {
 		return nil, nil, err
 	}
@@ -53,6 +54,8 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		if done {
 			j.batch = nil
+		} else if j.output.decided() {
+			j.skipRow(j.next)
 		}
 		if out != nil {
 			return out, nil
@@ -63,6 +66,9 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 // add adds candidate pairs until the output is full. It reports whether the input batch is finished.
 func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
 	for bytes := 0; ; j.advance() {
+		if j.at == len(j.page) && j.output.n > 0 && !j.output.yieldsRight() && len(j.fetcher.spans) > 0 {
+			return false, nil // A match among the candidates may make the next page unnecessary.
+		}
 		entry, upTo, err := j.peek(ctx)
 		if err != nil {
 			return false, err

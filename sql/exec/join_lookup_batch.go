@@ -253,6 +253,19 @@ func (l *lookupReader) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, e
 // advance moves past the entry that peek returned.
 func (l *lookupReader) advance() { l.at++ }
 
+// skipRow discards the remaining entries of row n of the current batch, including those that have not been read.
+func (l *lookupReader) skipRow(n int) {
+	f, row := &l.fetcher, int32(l.first+n)
+	for l.at < len(l.page) && f.origin[l.at] == row {
+		l.at++
+	}
+	if len(f.spans) > 0 && f.origins[0] == row {
+		f.stopAhead()
+		// The following rows may have as many entries, so the pages start small again.
+		f.spans, f.origins, f.most = f.spans[1:], f.origins[1:], firstTested
+	}
+}
+
 func (l *lookupReader) nextPage(ctx context.Context) (err error) {
 	l.at = 0
 	if l.page, err = l.fetcher.next(ctx); err != nil {

@@ -49,20 +49,11 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 			return nil, nil, err
 		}
 	}
-	switch counted := countedInput(op).(type) {
-	case *sorter:
-		if !n.WithTies && counted.limit == 0 {
-			counted.above = l
-		}
-	case *scan:
-		if n.Offset != nil && len(counted.filter) == 0 && counted.node.Lock.Strength == 0 && isSkippable(n.Input) {
-			counted.offset = l
-		}
-	case *indexJoin:
-		if n.Offset != nil && len(counted.filter) == 0 && counted.node.Lock == (plan.Locking{}) &&
-			isSkippable(n.Input) {
-			counted.offset = l
-		}
+	if counted, ok := countedInput(op).(*sorter); ok && !n.WithTies && counted.limit == 0 {
+		counted.above = l
+	}
+	if n.Offset != nil {
+		b.pushOffset(l, n.Input)
 	}
 	if n.WithTies {
 		if l.keys, err = sortKeys(n.Keys, s); err != nil {
@@ -73,12 +64,23 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 	return l, s, nil
 }
 
-// isSkippable reports whether the projections at the top of n need not be computed for the rows that OFFSET discards.
-func isSkippable(n plan.Node) bool {
-	p, ok := n.(*plan.Project)
-	return !ok || (isSkippable(p.Input) && !slices.ContainsFunc(p.Items, func(i plan.Item) bool {
-		return plan.IsVolatile(i.Value) || hasEffects(i.Value)
-	}))
+// pushOffset lets the lowest operators at or below n that yield the same rows skip the OFFSET of l.
+func (b *builder) pushOffset(l *rowLimit, n plan.Node) {
+	switch n := n.(type) {
+	case *plan.Project:
+		if !slices.ContainsFunc(n.Items, func(i plan.Item) bool { return plan.IsVolatile(i.Value) || hasEffects(i.Value) }) {
+			b.pushOffset(l, n.Input)
+		}
+	case *plan.Scan:
+		if s, ok := b.operatorOf(n).(*scan); ok && len(n.Filter) == 0 && n.Lock.Strength == 0 {
+			s.offset = l
+		}
+	case *plan.IndexJoin:
+		if j, ok := b.operatorOf(n).(*indexJoin); ok && len(n.Filter) == 0 && n.Lock == (plan.Locking{}) {
+			j.offset = l
+			b.pushOffset(l, n.Input)
+		}
+	}
 }
 
 // discard lets the operator below skip rows of the OFFSET itself, before it decodes or fetches them. It returns how

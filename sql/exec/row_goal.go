@@ -15,6 +15,11 @@ type rowGoal struct {
 	rows float64
 }
 
+// goalOf returns the goal of a consumer other than a LIMIT that will probably stop after some rows of n.
+func goalOf(rows int64, n plan.Node) rowGoal {
+	return rowGoal{&rowLimit{left: rows}, n.Estimated().Rows}
+}
+
 // onInputs returns the goal for the inputs of a node that has the goal g.
 func (g rowGoal) onInputs(n plan.Node) rowGoal {
 	if n.Properties().Has(plan.ReadsAllInput) {

@@ -22,6 +22,7 @@ type scan struct {
 	decoder    *rowDecoder
 	spans      []indexSpan
 	filter     []scalar
+	gate       gate
 	filterOn   [][]int // the columns that each condition of filter uses
 	entries    *rowenc.Page
 	decoded    []bool // which columns of the current entries have been decoded
@@ -107,6 +108,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	if op.filter, err = b.conditions(n.Filter, s); err != nil {
 		return nil, nil, err
 	}
+	op.gate = gateOf(n.Filter, op.filter, s)
 	for _, condition := range n.Filter {
 		var on []int
 		for _, id := range plan.ColumnIDsOf(condition) {
@@ -164,6 +166,10 @@ func (s *scan) Open(ctx context.Context) error {
 		s.left = s.node.Limit
 	}
 	s.closeSource()
+	if isClosed, err := s.gate.isClosed(); isClosed || err != nil {
+		s.left, s.begun, s.ranges = 0, true, s.ranges[:0]
+		return err
+	}
 	var err error
 	if s.ranges, err = s.appendSpans(s.ranges[:0]); err != nil {
 		return err
@@ -190,7 +196,7 @@ func (s *scan) Open(ctx context.Context) error {
 	if s.short.sole {
 		return s.openSole(ctx, first)
 	}
-	if batched := s.fetcher.batched; batched != nil && !s.pushDown && s.fetcher.cache.use == noCache {
+	if batched := s.fetcher.batched; batched != nil && !s.pushDown && s.fetcher.cache.use != cacheScans {
 		return batched.prepare(ctx, first)
 	}
 	return nil
@@ -380,7 +386,11 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 			return true, s.readFragmentResult(ctx, out)
 		}
 		if s.cached.first < s.cached.end {
+			if s.fetcher.hedged.isOverBudget() {
+				return false, errOverBudget
+			}
 			if err := s.decodeCached(out); err != nil || out.Length > 0 {
+				s.applyLimit(out)
 				return err == nil, err
 			}
 			continue
@@ -406,21 +416,12 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 			s.fetcher.readAhead(ctx)
 		}
 		if s.skipping {
-			skipped := s.offset.discard(len(s.page))
-			s.page = s.page[skipped:]
-			if s.left > 0 {
-				s.left -= int64(skipped)
-			}
-			s.skipping = len(s.page) == 0
+			s.page = s.page[s.skip(len(s.page)):]
 			if s.skipping {
 				continue
 			}
 		}
-		n := min(len(s.page), vector.Size)
-		if s.left > 0 && len(s.filter) == 0 {
-			n = int(min(int64(n), s.left))
-		}
-		n = s.decoder.Fit(s.page[:n])
+		n := s.decoder.Fit(s.page[:s.batchRows(len(s.page))])
 		if err := s.decode(out, n); err != nil {
 			return false, err
 		}
@@ -433,16 +434,39 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 				return false, err
 			}
 		}
-		if s.left > 0 && int64(out.Length) > s.left { // only with a filter, so there is a selection
-			out.Length = int(s.left)
-			out.Selection = out.Selection[:out.Length]
-		}
-		if s.left > 0 {
-			s.left -= int64(out.Length)
-		}
+		s.applyLimit(out)
 		return true, nil
 	}
 	return false, nil
+}
+
+// skip returns how many of the next n entries belong to the OFFSET, and counts them as skipped.
+func (s *scan) skip(n int) int {
+	skipped := s.offset.discard(n)
+	if s.left > 0 {
+		s.left -= int64(skipped)
+	}
+	s.skipping = skipped == n
+	return skipped
+}
+
+// batchRows returns how many of the next n entries to decode.
+func (s *scan) batchRows(n int) int {
+	if s.left > 0 && len(s.filter) == 0 {
+		n = int(min(int64(n), s.left))
+	}
+	return min(n, vector.Size)
+}
+
+// applyLimit drops the rows of a batch that exceed the scan's limit.
+func (s *scan) applyLimit(out *scanned) {
+	if s.left > 0 && int64(out.Length) > s.left { // only with a filter, so there is a selection
+		out.Length = int(s.left)
+		out.Selection = out.Selection[:out.Length]
+	}
+	if s.left > 0 {
+		s.left -= int64(out.Length)
+	}
 }
 
 // readFragmentResult fills out with the next rows that a leaseholder has already filtered.

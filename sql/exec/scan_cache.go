@@ -44,13 +44,16 @@ const (
 	cacheScans
 	// cacheLookups makes it fill pages from existing segments.
 	cacheLookups
+	// cacheLongScans is for a scan that may stop early. It turns into cacheScans once the pages have their full size.
+	cacheLongScans
 )
 
 // cacheReader is the part of a fetcher that reads the scan cache.
 type cacheReader struct {
 	use  cacheUse
 	rows segmentRange
-	// following has the entries after rows, up to the key followingEnd, that the scan has been told about already.
+	// following has the entries after rows, up to the key followingEnd, that the scan has been told about already. For
+	// a scan in reverse they are taken from the back, and go down to that key.
 	following    []segmentRange
 	followingEnd []byte
 	// changes has, for the lookups of one execution, the changes of each segment that they may use. unusable has the
@@ -128,11 +131,15 @@ func (s *scan) cacheUse(first int64) cacheUse {
 	n := s.node
 	small := n.Cost-n.Startup < float64(minCachedRows*max(len(s.spans), 1)) && !s.rt.env.ForceParallel
 	s.uncached = kvpb.Span{}
-	if first > 0 || s.left > 0 || n.Reverse || s.offset != nil || s.source != nil ||
-		s.rt.cacheUseFor(cacheScans, n.Lock) == noCache {
+	mayStop := first > 0 || s.left > 0 || n.Reverse
+	switch {
+	case s.source != nil || s.rt.cacheUseFor(cacheScans, n.Lock) == noCache:
 		return noCache
-	}
-	if !small {
+	case small && mayStop:
+		return noCache
+	case mayStop && first < minCachedRows:
+		return cacheLongScans
+	case !small:
 		return cacheScans
 	}
 	if len(s.ranges) != 1 || s.ranges[0].end == nil {
@@ -157,6 +164,8 @@ func (s *scan) noteSparse() {
 // fetchCached is like fetch, but reads from the cache. It returns false if the first remaining span is not there.
 func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
 	switch {
+	case f.cache.use == cacheScans && f.spans[0].end != nil && f.reverse:
+		return f.scanCachedInReverse(ctx)
 	case f.cache.use == cacheScans && f.spans[0].end != nil:
 		return f.scanCached(ctx)
 	case f.cache.use == cacheLookups && (f.asked+len(f.spans) >= minCachedLookups || f.rt.env.ForceParallel):
@@ -167,10 +176,10 @@ func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
 
 // mayBeCached reports whether the next page is likely to come from the cache, so that it should not be prefetched.
 func (f *fetcher) mayBeCached() bool {
-	if f.cache.use == noCache {
-		return false
+	if f.cache.use == noCache || f.cache.use == cacheLongScans {
+		return f.cache.use == cacheLongScans
 	}
-	s, _ := f.rt.env.ScanCache.Find(f.spans[0].start)
+	s, _ := f.segmentFor(kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end})
 	return (s != nil && !s.Changed) || len(f.cache.following) > 0
 }
 
@@ -185,7 +194,6 @@ func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 	next := c.followingEnd
 	if len(c.following) > 0 {
 		c.rows, c.following = c.following[0], c.following[1:]
-		f.countCached(c.rows)
 	}
 	if len(c.following) > 0 {
 		next = c.following[0].Key(c.following[0].first)
@@ -197,35 +205,85 @@ func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 	return true, nil
 }
 
+// scanCachedInReverse fills the page with the last entries of the first remaining span, in descending order.
+func (f *fetcher) scanCachedInReverse(ctx context.Context) (ok bool, err error) {
+	c := &f.cache
+	if len(c.following) == 0 {
+		if ok, err = f.findFollowing(ctx); !ok || err != nil {
+			return false, err
+		}
+	}
+	rest := c.followingEnd
+	if last := len(c.following) - 1; last >= 0 {
+		r := &c.following[last]
+		taken := segmentRange{r.Segment, max(r.first, r.end-vector.Size), r.end}
+		f.page = taken.AppendEntries(f.page, taken.first, taken.end)
+		slices.Reverse(f.page)
+		f.countCached(taken)
+		f.hedged.spend(int64(len(f.page)))
+		if r.end = taken.first; r.end == r.first {
+			c.following = c.following[:last]
+		}
+		if len(c.following) > 0 {
+			rest = taken.Key(taken.first)
+		}
+	}
+	f.spans[0].end = rest
+	if bytes.Equal(rest, f.spans[0].start) {
+		f.spans, c.following = f.spans[1:], nil
+	}
+	return true, nil
+}
+
+// segmentFor returns the segment in which a scan of a span begins, or nil. It also returns the part of the span that
+// lies in that segment, or else before the next one in the scan's direction.
+func (f *fetcher) segmentFor(span kvpb.Span) (*scancache.Segment, kvpb.Span) {
+	if f.reverse && span.EndKey != nil {
+		found, bound := f.rt.env.ScanCache.FindBefore(span.EndKey)
+		if found != nil {
+			bound = found.Span.Key
+		}
+		if bytes.Compare(span.Key, bound) < 0 {
+			span.Key = bound
+		}
+		return found, span
+	}
+	found, bound := f.rt.env.ScanCache.Find(span.Key)
+	if found != nil {
+		bound = found.Span.EndKey
+	}
+	if bound != nil {
+		span.EndKey = keys.Earlier(span.EndKey, bound)
+	}
+	return found, span
+}
+
 // findFollowing sets f.cache.following for the beginning of the first remaining span. It returns false if that is not
 // in the cache and cannot be added.
 func (f *fetcher) findFollowing(ctx context.Context) (ok bool, err error) {
-	span, cache := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}, f.rt.env.ScanCache
-	found, next := cache.Find(span.Key)
+	whole := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}
+	found, span := f.segmentFor(whole)
 	if found != nil && (found.Sparse || (found.Changed && f.rt.env.ForceParallel)) {
-		cache.Remove(found)
-		found, next = cache.Find(span.Key)
+		f.rt.env.ScanCache.Remove(found)
+		found, span = f.segmentFor(whole)
 	}
 	var s changedSegment
 	if found != nil {
-		span.EndKey = keys.Earlier(span.EndKey, found.Span.EndKey)
 		s, err = f.current(ctx, found, span)
-		if now, _ := cache.Find(span.Key); s.Segment == nil && err == nil && now == nil && f.cache.use == cacheScans {
+		if now, _ := f.segmentFor(whole); s.Segment == nil && err == nil && now == nil && f.cache.use == cacheScans {
 			return f.findFollowing(ctx) // The segment has been removed, so the span may be copied again.
 		}
-	} else {
-		if next != nil {
-			span.EndKey = keys.Earlier(span.EndKey, next)
-		}
-		if s.Segment, err = f.copySegment(ctx, span); s.Segment != nil {
-			span = s.Span
-		}
+	} else if s.Segment, err = f.copySegment(ctx, span); s.Segment != nil {
+		span = s.Span
 	}
 	if s.Segment == nil || err != nil {
 		return false, err
 	}
 	first := s.Search(span.Key, 0)
 	f.cache.following, f.cache.followingEnd = s.ranges(first, s.Search(span.EndKey, first)), span.EndKey
+	if f.reverse {
+		f.cache.followingEnd = span.Key
+	}
 	return true, nil
 }
 
@@ -246,9 +304,13 @@ func (rt *runtime) localRanges(ctx context.Context, span kvpb.Span) (local []kvp
 // sendCopy sends a Scan with a kvpb.Copy. If the leaseholder has ignored that, the fetcher stops using the cache.
 func (f *fetcher) sendCopy(ctx context.Context, c *kvpb.Copy, maxKeys int64) (*kvpb.Response, error) {
 	f.turn ^= 1
+	kind := kvpb.Scan
+	if f.reverse && c.At.IsEmpty() {
+		kind = kvpb.ReverseScan
+	}
 	responses, err := f.send(f.measured(ctx), &txn.Batch{
 		Requests: []kvpb.Request{
-			{Kind: kvpb.Scan, Key: c.Span.Key, EndKey: c.Span.EndKey, Copy: c, Buffer: &f.buffers[f.turn]},
+			{Kind: kind, Key: c.Span.Key, EndKey: c.Span.EndKey, Copy: c, Buffer: &f.buffers[f.turn]},
 		},
 		MaxKeys: maxKeys, TargetBytes: pageBytes, LockTimeout: f.rt.env.LockTimeout,
 	})
@@ -261,19 +323,31 @@ func (f *fetcher) sendCopy(ctx context.Context, c *kvpb.Copy, maxKeys int64) (*k
 	return &responses[0], nil
 }
 
-// copySegment reads the beginning of a span into a new segment. It returns nil if that could not be cached.
+// copySegment reads the beginning of a span, or its end for a scan in reverse, into a new segment. It returns nil if
+// that could not be cached.
 func (f *fetcher) copySegment(ctx context.Context, span kvpb.Span) (*scancache.Segment, error) {
 	cache, local := f.rt.env.ScanCache, f.rt.localRanges(ctx, span)
 	if len(local) == 0 || !cache.MakeRoom(2*pageBytes) || f.rt.env.Memory.Available(readerBytes) < readerBytes ||
 		f.account.resize(3*pageBytes) != nil {
 		return nil, nil
 	}
+	if f.reverse && !bytes.Equal(local[len(local)-1].EndKey, span.EndKey) {
+		return nil, nil
+	}
 	span = local[0]
+	if f.reverse {
+		span = local[len(local)-1]
+	}
 	r, err := f.sendCopy(ctx, &kvpb.Copy{Span: span}, segmentRows)
 	if err != nil {
 		return nil, err
 	}
-	if r.Resume != nil {
+	if f.reverse {
+		slices.Reverse(r.Rows)
+	}
+	if r.Resume != nil && f.reverse {
+		span.Key = r.Resume.EndKey
+	} else if r.Resume != nil {
 		span.EndKey = r.Resume.Key
 	}
 	s := scancache.NewSegment(span, r.Timestamp, r.Rows)
@@ -355,6 +429,9 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 		} else if first < s.Len() && bytes.Equal(s.Key(first), span.start) {
 			end++
 		}
+		if f.firstOnly && first < end && len(changes) == 0 {
+			end, done = first+1, true
+		}
 		c.at, size, f.page = first, size+s.Bytes(first, end), s.AppendMerged(f.page, first, end, changes)
 		for len(f.origin) < len(f.page) {
 			f.origin = append(f.origin, f.origins[0])
@@ -406,13 +483,20 @@ func (s *scan) beginCached() error {
 	if s.packed == nil {
 		s.packed = make([]*scancache.Column, len(s.wanted))
 	}
+	if s.skipping { // Decoding whole columns would cost more than the few rows after the OFFSET.
+		skipped := segmentRange{s.cached.Segment, s.cached.first, s.cached.first + s.skip(s.cached.end-s.cached.first)}
+		s.fetcher.countCached(skipped)
+		s.cached.first = skipped.end
+		clear(s.packed)
+		return nil
+	}
 	return s.rt.env.ScanCache.Columns(s.cached.Segment, s.layout, s.wanted, s.packed)
 }
 
 // decodeCached is like decode for the next entries of s.cached.
 func (s *scan) decodeCached(out *scanned) error {
 	c := &s.cached
-	n := min(c.end-c.first, vector.Size)
+	n := s.batchRows(c.end - c.first)
 	if c.HasLargeValues {
 		s.cachedPage = c.AppendEntries(s.cachedPage[:0], c.first, c.first+n)
 		n = s.decoder.Fit(s.cachedPage)
@@ -437,6 +521,8 @@ func (s *scan) decodeCached(out *scanned) error {
 	if err != nil && isRowError(err) {
 		err = s.decodeEach(out, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n))
 	}
+	s.fetcher.countCached(segmentRange{c.Segment, c.first, c.first + n})
+	s.fetcher.hedged.spend(int64(n))
 	c.first += n
 	return err
 }

@@ -46,6 +46,8 @@ type fetcher struct {
 	// filtered is set if a filter may still reject some of the fetched rows. In that case the fetcher takes no locks
 	// below SERIALIZABLE, and targetLocks later locks the rows that passed.
 	statementRows, filtered bool
+	// firstOnly is set if only the first entry of each span is needed. The fetcher may still return more.
+	firstOnly bool
 	// blind is set for the result of counterScan.
 	blind bool
 	// revisions, if set, makes a locking read follow changed rows (see kvpb.ModeFollow), and receives them.
@@ -155,6 +157,9 @@ func (f *fetcher) fetch(ctx context.Context) error {
 			return f.take(responses)
 		}
 		// The prefetch failed. Send the request again, so that any error reflects the current state.
+	}
+	if f.cache.use == cacheLongScans && f.most >= lastPageRows {
+		f.cache.use = cacheScans
 	}
 	if found, err := f.fetchBatched(); found || err != nil {
 		return err
@@ -267,6 +272,8 @@ func (f *fetcher) prepare() {
 		switch {
 		case points:
 			r.Kind, r.Fragment = kvpb.Get, nil
+		case f.firstOnly:
+			r = kvpb.LimitedScanRequest(kvpb.Span{Key: s.start, EndKey: s.end}, f.reverse, 1)
 		case f.reverse:
 			r.Kind = kvpb.ReverseScan
 		}
@@ -298,6 +305,9 @@ func (f *fetcher) prepare() {
 // take collects the rows of the responses and keeps the resume spans. If the rows do not fit in memory it changes
 // nothing, so that an interrupted scan can continue from the same point.
 func (f *fetcher) take(responses []kvpb.Response) error {
+	if f.firstOnly {
+		responses = firstEntries(responses)
+	}
 	if err := f.account.resize(f.bytesOf(responses)); err != nil {
 		return err
 	}
@@ -364,6 +374,19 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	}
 	f.call = f.rt.calls
 	return nil
+}
+
+// firstEntries ends each span at its first entry. It drops the responses after a scan that has stopped before finding
+// one, for example at the end of a range, because the entries must stay in the order of their spans.
+func firstEntries(responses []kvpb.Response) []kvpb.Response {
+	for i := range responses {
+		if r := &responses[i]; len(r.Rows) > 0 {
+			r.Resume = nil
+		} else if r.Resume != nil {
+			return responses[:i+1]
+		}
+	}
+	return responses
 }
 
 // bytesOf returns the size of the data in the responses to the first remaining spans.

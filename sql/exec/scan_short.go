@@ -79,7 +79,7 @@ func (s *scan) mayBeShort(first int64) bool {
 		return false
 	}
 	if !readsMany(s.node) {
-		return s.fetcher.cache.use == noCache
+		return s.fetcher.cache.use != cacheScans
 	}
 	return len(s.node.Spans) == 1 && hasParameter(s.node.Spans[0].Low) && hasParameter(s.node.Spans[0].High)
 }

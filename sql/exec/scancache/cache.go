@@ -86,6 +86,20 @@ func (c *Cache) Find(key []byte) (found *Segment, next []byte) {
 	}
 }
 
+// FindBefore is like Find for a scan in reverse that ends before key. It returns the segment that contains the last
+// keys before key, or else the key at which the previous segment ends, or nil.
+func (c *Cache) FindBefore(key []byte) (found *Segment, previous []byte) {
+	all := *c.segments.Load()
+	switch i := sort.Search(len(all), func(i int) bool { return bytes.Compare(key, all[i].Span.Key) <= 0 }); {
+	case i == 0:
+		return nil, nil
+	case bytes.Compare(all[i-1].Span.EndKey, key) < 0:
+		return nil, all[i-1].Span.EndKey
+	default:
+		return all[i-1], nil
+	}
+}
+
 // MakeRoom evicts idle segments if a new one of the given size would not fit, and reports whether it fits now.
 func (c *Cache) MakeRoom(bytes int64) bool {
 	if !c.admits(bytes) {

@@ -176,6 +176,8 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 	}
 	// A VOLATILE function reads a new snapshot for each call, which a subquery cannot do.
 	mayRead := (f.Volatility != 'v' && slices.Contains(queryClauses, in)) || !bodyRulesOf(f).ownSnapshot
+	// The expression of an index keeps the call, and a subquery would not match that.
+	mayRead = mayRead && !(bodyRulesOf(f).ownSnapshot && b.isInIndex(f))
 	if !mayRead && selectsFromRelation(e) {
 		return nil, nil
 	}
@@ -215,6 +217,16 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 		}
 	}
 	return shared.finish(b.fold(value), nil)
+}
+
+// isInIndex reports whether a function occurs in an index or the partition key of a table that has been bound so far.
+func (b *binder) isInIndex(f *catalog.Function) bool {
+	address := catalog.Address{Catalog: catalog.PgProc, ID: f.ID}
+	callsIt := func(c *catalog.Column) bool { return slices.Contains(c.Computed.Uses(), address) }
+	return f.Volatility == 'i' && slices.ContainsFunc(b.uses, func(u *relationUse) bool {
+		t, ok := u.relation.(*catalog.Table)
+		return ok && slices.ContainsFunc(t.ComputedColumns(), callsIt)
+	})
 }
 
 // selectsFromRelation reports whether the syntax of a query already shows that it is more than an expression.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // The cheapest plan below a LIMIT often reads an index in order and discards rows until it has enough. Its estimate
@@ -71,8 +70,7 @@ func isRepeatable(n plan.Node) bool {
 	}
 	pure := true
 	plan.VisitNodeScalars(n, func(s plan.Scalar) {
-		pure = pure && !plan.HasSubquery(s) && !plan.IsVolatile(s) &&
-			!plan.AnyCall(s, func(f *types.Bound) bool { return f.Routine != nil })
+		pure = pure && !plan.HasSubquery(s) && !plan.IsVolatile(s) && !callsRoutine(s)
 	})
 	return pure && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
 }

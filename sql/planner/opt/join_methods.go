@@ -345,12 +345,12 @@ func (o *optimizer) addParameterizedJoinFrom(c *candidates, g *group, p *joinPai
 
 // bestOfMatches returns the plan for a right input all of whose rows match. A semi or anti join needs only the first.
 func (o *optimizer) bestOfMatches(matching *group, kind plan.JoinKind) plan.Node {
-	need := allRowsAnyOrder
-	if kind == plan.Semi || kind == plan.Anti {
-		need.fraction = fractionOf(1, o.rowsOf(matching))
+	if kind != plan.Semi && kind != plan.Anti {
+		return o.best(matching, allRowsAnyOrder)
 	}
+	need := required{fraction: fractionOf(1, o.rowsOf(matching))}
 	right := o.best(matching, need)
-	if need.fraction == 1 {
+	if matching.node != nil && o.IsUnique(matching.node, plan.ColumnSet{}) {
 		return right
 	}
 	e := right.Estimated()

@@ -32,7 +32,6 @@ func (o *optimizer) normalize(n plan.Node) (result plan.Node) {
 	case *plan.Sort, *plan.Aggregate:
 		o.noteReordered(n)
 	case *plan.With:
-		o.noteOrderedCTEs(x)
 		return o.normalizeWith(x)
 	case *plan.Filter:
 		return o.normalizeFilter(x)
@@ -49,6 +48,21 @@ func keepScalar(s plan.Scalar) plan.Scalar { return s }
 // normalizeWith inlines CTEs before it normalizes anything that can read them, because the rewrites of a subquery must
 // know all of its outer columns, including those that an inlined query brings in.
 func (o *optimizer) normalizeWith(x *plan.With) plan.Node {
+	if o.canInlineWith(x) {
+		return o.normalize(o.inlineWith(x))
+	}
+	o.noteOrderedCTEs(x)
+	return plan.MapNode(x, o.normalize, keepScalar)
+}
+
+func (o *optimizer) canInlineWith(x *plan.With) bool {
+	return slices.ContainsFunc(x.CTEs, func(t plan.WithQuery) bool {
+		return t.Unused || (t.Inline && o.Allows(plan.InlineCTE))
+	})
+}
+
+// inlineWith returns x without the CTEs that are unused or can be inlined.
+func (o *optimizer) inlineWith(x *plan.With) plan.Node {
 	var tables []plan.WithQuery
 	inlined := map[*plan.CTE]plan.Node{}
 	for _, t := range x.CTEs {
@@ -60,10 +74,9 @@ func (o *optimizer) normalizeWith(x *plan.With) plan.Node {
 			inlined[t.CTE] = t.Query
 			continue
 		}
-		t.Query = o.normalize(t.Query)
 		tables = append(tables, t)
 	}
-	in := o.normalize(o.inlineCTEs(x.Input, inlined))
+	in := o.inlineCTEs(x.Input, inlined)
 	if len(tables) == 0 {
 		return in
 	}

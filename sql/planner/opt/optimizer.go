@@ -59,7 +59,9 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	}
 	o.bindHints()
 	o.verify("bind", logical.Root)
-	root := o.normalize(logical.Root)
+	root := o.postponeItems(logical.Root, wanted)
+	o.verify("postpone items", root)
+	root = o.normalize(root)
 	o.verify("normalize", root)
 	root = o.push(root, nil)
 	o.verify("push", root)

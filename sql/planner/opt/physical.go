@@ -136,12 +136,7 @@ func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
 
 // planSubquery optimizes the query of a subquery that was not turned into a join.
 func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
-	wanted := slices.Clone(e.Columns)
-	if e.Comparison != nil {
-		c := plan.ColumnsOf(e.Comparison)
-		wanted = append(wanted, c.IDs()...)
-	}
-	q := o.prune(o.push(o.normalizedQuery(e), nil), plan.ColumnSetOf(wanted...))
+	q := o.prune(o.push(o.normalizedQuery(e), nil), resultColumns(e))
 	g := o.groupOf(q)
 	need := allRowsAnyOrder
 	if e.Kind == plan.Exists {

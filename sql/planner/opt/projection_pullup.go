@@ -78,7 +78,8 @@ func (o *optimizer) takeItems(
 	values := map[plan.ColumnID]plan.Scalar{}
 	var stay []plan.Item
 	for _, i := range p.Items {
-		if needed.Has(i.ID) || !may(i.Value) || (used.Has(i.ID) && plan.HasSubquery(i.Value)) {
+		wouldRepeat := isGrouped(p) && callsRoutine(i.Value)
+		if needed.Has(i.ID) || !may(i.Value) || wouldRepeat || (used.Has(i.ID) && plan.HasSubquery(i.Value)) {
 			stay = append(stay, i)
 			continue
 		}

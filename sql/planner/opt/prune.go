@@ -85,11 +85,16 @@ func (o *optimizer) pruneInputs(n plan.Node, needed plan.ColumnSet) plan.Node {
 	i := -1
 	return plan.CopyNode(n, func(input plan.Node) plan.Node {
 		i++
-		need := n.InputColumns(i)
-		need.Union(needed)
-		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&need, s) })
-		return o.prune(input, need)
+		return o.prune(input, neededOfInput(n, i, needed))
 	})
+}
+
+// neededOfInput returns the columns of the input number i of n that n uses, together with those of its ancestors.
+func neededOfInput(n plan.Node, i int, needed plan.ColumnSet) plan.ColumnSet {
+	need := n.InputColumns(i)
+	need.Union(needed)
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&need, s) })
+	return need
 }
 
 func withScalars(needed plan.ColumnSet, list []plan.Scalar) plan.ColumnSet {

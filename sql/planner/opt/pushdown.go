@@ -43,6 +43,10 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 		for i, c := range own {
 			own[i] = o.compareDates(c)
 		}
+		own = append(own, slices.DeleteFunc(o.tidRange(x, own), plan.IsTrue)...)
+		if slices.ContainsFunc(own, plan.IsNeverTrue) {
+			return emptyNode(n)
+		}
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)

@@ -77,13 +77,20 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 	n := o.normalized[e]
 	if n == nil {
-		n = o.normalize(e.Query)
+		n = o.normalize(o.postponeItems(e.Query, resultColumns(e)))
 		if o.normalized == nil {
 			o.normalized = map[*plan.Subquery]plan.Node{}
 		}
 		o.normalized[e] = n
 	}
 	return n
+}
+
+// resultColumns returns the columns of a subquery's rows that its expression uses.
+func resultColumns(e *plan.Subquery) plan.ColumnSet {
+	columns := plan.ColumnsOf(e.Comparison)
+	columns.AddAll(e.Columns)
+	return columns
 }
 
 // inlinedComparison returns the comparison of an ANY or ALL subquery with its placeholders replaced by the left

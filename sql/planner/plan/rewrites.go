@@ -93,6 +93,8 @@ const (
 	ReadLength
 	// HedgeLimit gives a fallback to a plan that bets on an early LIMIT. A volatile call would be repeated.
 	HedgeLimit
+	// PostponeItems computes an expression only for the rows that need it. coalesce(b.x, 0) must not pass an outer join.
+	PostponeItems
 
 	// AllRewrites is the set of all rewrites.
 	AllRewrites Rewrites = 1<<iota - 1
@@ -105,7 +107,7 @@ var rewriteNames = strings.Fields(`inline_function inline_cte remove_barrier lim
 	push_conditions simplify_outer_join semi_join_as_inner close_equalities factor_or derive_from_or compare_dates
 	eliminate_left_join eliminate_grouping eliminate_group_columns equal_orders extrema_from_index push_limit
 	merge_union parameterize_join reduce_by_semi_join prune_partitions leave_unread postpone_fetch read_length
-	hedge_limit`)
+	hedge_limit postpone_items`)
 
 // ParseRewrites returns the rewrites in a comma-separated list of names, or false if a name is unknown.
 func ParseRewrites(list string) (set Rewrites, ok bool) {

@@ -20,10 +20,16 @@ func (b *Builder) TIDOf(t *catalog.Table, row []TableColumn) Scalar {
 	return call
 }
 
+// IsTIDOf reports whether s is a result of TIDOf.
+func IsTIDOf(s Scalar) bool {
+	c, ok := s.(*Call)
+	return ok && c.Function.Meaning == types.KeyToTID
+}
+
 // KeyInTID returns the columns of the primary key, and their types, if s is a result of TIDOf that can be inverted.
 // Otherwise it returns nil.
 func KeyInTID(s Scalar) ([]Scalar, []*types.T) {
-	if c, ok := s.(*Call); ok && c.Function.Meaning == types.KeyToTID && rowenc.CanDecodeTID(c.Function.Overload.Args) {
+	if c, ok := s.(*Call); ok && IsTIDOf(c) && rowenc.CanDecodeTID(c.Function.Overload.Args) {
 		return c.Arguments, c.Function.Overload.Args
 	}
 	return nil, nil
@@ -39,6 +45,28 @@ func KeyOfTID(tid Scalar, ts []*types.T, i int) Scalar {
 		return types.DNull, nil
 	}
 	return strictCall("key_of_ctid", ts[i], []Scalar{tid}, decode)
+}
+
+// KeysOfTIDs returns the results of rowenc.TIDSegment.Keys for a key of the type t. Both are NULL if there are no keys.
+func KeysOfTIDs(s rowenc.TIDSegment, t *types.T, low, high Scalar) (first, last Scalar) {
+	bound := func(name string, pick func(a, b int64) int64) Scalar {
+		return strictCall(name, t, []Scalar{low, high}, func(_ *types.Context, tids []types.Datum) (types.Datum, error) {
+			if first, last, ok := s.Keys(tids[0], tids[1]); ok {
+				return types.Int(pick(first, last)), nil
+			}
+			return types.DNull, nil
+		})
+	}
+	return bound("first_key_of_ctids", func(first, _ int64) int64 { return first }),
+		bound("last_key_of_ctids", func(_, last int64) int64 { return last })
+}
+
+// MayHaveTIDs returns the result of rowenc.MayHaveTIDs.
+func MayHaveTIDs(ts []*types.T, low, high Scalar) Scalar {
+	eval := func(_ *types.Context, tids []types.Datum) (types.Datum, error) {
+		return types.Bool(rowenc.MayHaveTIDs(ts, tids[0], tids[1])), nil
+	}
+	return strictCall("may_have_ctids", types.Boolean, []Scalar{low, high}, eval)
 }
 
 // strictCall is InternalCall for an immutable function that cannot fail and returns NULL if an argument is NULL.
