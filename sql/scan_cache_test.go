@@ -36,6 +36,10 @@ func TestScanCache(t *testing.T) {
 		"SELECT count(f), count(c), sum(d), max(s) FROM t WHERE g > 100 AND s LIKE '%7'",
 		"SELECT i, t.* FROM generate_series(2100, -5, -7) i LEFT JOIN t ON g = i ORDER BY i, k",
 		"SELECT i, t.* FROM generate_series(0, 999) i JOIN t ON g = i * 37 % 2050 AND k = i % 4 ORDER BY i",
+		"SELECT i FROM generate_series(-50, 2100) i WHERE NOT EXISTS (SELECT FROM t WHERE g = i) ORDER BY i",
+		"SELECT * FROM t ORDER BY g, k LIMIT 5 OFFSET 2999",
+		"SELECT * FROM t WHERE s LIKE '%7' ORDER BY g DESC, k DESC LIMIT 5 OFFSET 590",
+		"SELECT * FROM t WHERE g BETWEEN 3 AND 1990 ORDER BY g DESC, k DESC LIMIT 1500 OFFSET 4500",
 	} {
 		n.ScanCache.Clear()
 		sqltest.Run(t, a, "BEGIN; SELECT FROM t WHERE g = 0 FOR SHARE") // Such a transaction does not use the cache.
@@ -110,6 +114,8 @@ func TestScanCacheFollowsChanges(t *testing.T) {
 	sqltest.Rows(t, reader, "SET enable_hashjoin = off; SET enable_mergejoin = off")
 	const query = `SELECT count(*), sum(k::bigint * v), sum(length(s)),
 		(SELECT sum(k::bigint * v) FROM t WHERE k BETWEEN 3000 AND 15000),
+		(SELECT sum(k::bigint * v) FROM (SELECT * FROM t WHERE k < 15990 ORDER BY k DESC LIMIT 2000 OFFSET 3000) page),
+		(SELECT sum(k::bigint * v) FROM (SELECT * FROM t ORDER BY k LIMIT 2000 OFFSET 3000) page),
 		(SELECT sum(v) FROM generate_series(1, 16000, 7) i JOIN t ON k = i) FROM t`
 	random, oldSums := rand.New(rand.NewPCG(tier.Seed(t), 1)), ""
 	for step := range 60 {

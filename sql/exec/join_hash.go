@@ -65,6 +65,8 @@ func (b *builder) hashJoin(
 		j.bloomColumns = b.bloomColumns(n, j)
 		b.allowAnyOrder(n.Right)
 	}
+	// A Bloom filter must reach its scan before that begins.
+	j.lazy.peeks = mayLackLeftRows(n) && len(j.bloomColumns) == 0 && !b.volatile && !b.writes
 	return j, nil
 }
 
@@ -82,7 +84,7 @@ func (j *hashJoin) reset() {
 	j.output.reset()
 	j.clear()
 	j.peak, j.spilled = 0, false
-	j.lazy = lazyRight{enabled: j.lazy.enabled, growing: j.lazy.enabled}
+	j.lazy = lazyRight{enabled: j.lazy.enabled, peeks: j.lazy.peeks, growing: j.lazy.enabled}
 }
 
 // clear discards the right rows in memory, before the next block or partition is read.
@@ -198,6 +200,17 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 	if j.built {
 		return nil
 	}
+	if j.lazy.peeks && !j.lazy.peeked {
+		b, err := j.left.Next(ctx)
+		if err != nil {
+			return err
+		}
+		j.lazy.peeked, j.lazy.unread = true, b
+		if b == nil {
+			j.built, j.drained = true, true
+			return nil
+		}
+	}
 	if err := j.build(ctx); err != nil {
 		return err
 	}
@@ -209,6 +222,9 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 		j.pushDownBloomFilters()
 	}
 	j.drained = j.store.length == 0 && (j.kind == plan.Inner || j.kind == plan.Right || j.kind == plan.Semi)
+	if j.kind == plan.Anti && j.firstDecides && j.table == nil && j.store.length > 0 && !j.spilled {
+		j.drained = true // Each left row has a match.
+	}
 	return nil
 }
 

@@ -11,6 +11,8 @@ import (
 // spills as usual.
 type lazyRight struct {
 	enabled bool
+	// peeks is set if the join looks for a left row before it reads any right row, and peeked once it has done so.
+	peeks, peeked bool
 	// growing is set while the right input may have more rows. starved is set if the current left row needs them, and
 	// settled if it has found the only match that it needs.
 	growing, starved, settled bool
@@ -37,6 +39,13 @@ func mayStopEarly(n *plan.Join, goal rowGoal) bool {
 			n.Right.Estimated().Rows >= minLazyRightRows
 	}
 	return needsOneMatch || (goal.limit != nil && (n.Kind == plan.Inner || n.Kind == plan.Left))
+}
+
+// mayLackLeftRows reports whether a hash or nested loop join should read its first left rows before its right input,
+// which it does not need if there are none.
+func mayLackLeftRows(n *plan.Join) bool {
+	return n.Kind != plan.Right && n.Kind != plan.Full && n.Left.Estimated().Rows <= maxLazyLeftRows &&
+		n.Right.Estimated().Cost >= minLazyRightRows
 }
 
 // wantMoreRight makes the join read more right rows, and then continue with its current left row.

@@ -42,7 +42,8 @@ type scan struct {
 	cached     segmentRange
 	packed     []*scancache.Column
 	cachedPage []kvpb.KeyValue
-	uncached   kvpb.Span // the span of a scan that is too small for the cache, if any
+	uncached   kvpb.Span                         // the span of a scan that is too small for the cache, if any
+	repeats    struct{ execution, count uint64 } // see mayReadMany
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	pushDown     bool
 	anyOrder     bool          // see allowAnyOrder

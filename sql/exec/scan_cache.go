@@ -26,6 +26,8 @@ const (
 	// minCachedLookups is the number of lookups from which they use the cache. Each segment that they touch then counts
 	// as read, much as with txn.Batch.Coarse.
 	minCachedLookups = 128
+	// minCachedRepeats is the number of short scans of a whole index in one execution after which they use the cache.
+	minCachedRepeats = 32
 	// A segment has at most segmentRows entries and about pageBytes bytes.
 	segmentRows = 32 * vector.Size
 	// maxChanges is the number of changed keys up to which a scan updates a segment.
@@ -137,7 +139,7 @@ func (s *scan) cacheUse(first int64) cacheUse {
 		return noCache
 	case small && mayStop:
 		return noCache
-	case mayStop && first < minCachedRows:
+	case mayStop && !s.mayReadMany(first):
 		return cacheLongScans
 	case !small:
 		return cacheScans
@@ -151,6 +153,16 @@ func (s *scan) cacheUse(first int64) cacheUse {
 	}
 	s.uncached = kvpb.Span{Key: s.ranges[0].start, EndKey: s.ranges[0].end}
 	return noCache
+}
+
+// mayReadMany reports whether a scan that may stop early is still worth a copy in the cache. That is so if it expects
+// to read many entries first, or if a subplan keeps reading the same entries.
+func (s *scan) mayReadMany(first int64) bool {
+	if s.repeats.execution != s.rt.execution {
+		s.repeats.execution, s.repeats.count = s.rt.execution, 0
+	}
+	s.repeats.count++
+	return first >= minCachedRows/2 || (s.node.Spans == nil && s.repeats.count > minCachedRepeats)
 }
 
 // noteSparse makes the next scan of the same span use the cache if this one has stepped over many deleted keys.

@@ -56,6 +56,8 @@ const (
 	KeyToTID
 	// TimedSample is a method of TABLESAMPLE whose argument limits the milliseconds instead of the rows.
 	TimedSample
+	// RowPosition is a window function whose result is the position of the row or of its first peer.
+	RowPosition
 )
 
 // Traits is a set of properties of a function.

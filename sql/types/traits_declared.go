@@ -61,7 +61,8 @@ var declarations = []Declaration{
 	{0, Combines, "bit_and bit_or"},
 	{0, Total | KeepsRows, "array_agg(anynonarray) string_agg json_agg jsonb_agg"},
 	{0, KeepsRows, "array_agg(anyarray) json_object_agg jsonb_object_agg range_agg"},
-	{0, Total | LooksOnlyBack, "row_number rank() dense_rank() lag(anyelement)"},
+	{RowPosition, Total | LooksOnlyBack, "row_number rank()"},
+	{0, Total | LooksOnlyBack, "dense_rank() lag(anyelement)"},
 	{0, Total, "lag lead first_value last_value"},
 
 	{Now, FixedInStatement, "now transaction_timestamp statement_timestamp"},

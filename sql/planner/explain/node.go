@@ -195,6 +195,10 @@ func (e *explainer) addFilter(x *explained, columns []plan.TableColumn, conditio
 // indexJoinNode describes an index join and the index scan below it as one node, as PostgreSQL shows them.
 func (e *explainer) indexJoinNode(v *plan.IndexJoin) *explained {
 	in := e.node(v.Input)
+	if _, isSorted := v.Input.(*plan.Sort); isSorted {
+		title := "Fetch Rows of " + e.table(v.Table, v.Columns)
+		return &explained{kind: "Fetch Rows", title: title, relation: v.Table.Name, node: v, children: []*explained{in}}
+	}
 	in.node = v
 	scan := in
 	if _, lookup := v.Input.(*plan.LookupJoin); lookup {

@@ -44,6 +44,9 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 		if v, ok := x.Argument.(*plan.Variable); ok && own.Has(v.ID) && v.T.OID == types.BooleanOID {
 			return &constraint{column: v.ID, equal: []plan.Scalar{plan.BoolConstant(false)}, exact: true}
 		}
+		if opposite := o.negatedComparison(x.Argument); opposite != nil {
+			return o.constrainCall(opposite, own)
+		}
 	case *plan.Distinct:
 		if l := indexedColumn(x.Left, own); l != nil && x.Negated && o.usableValue(x.Right, own) &&
 			l.T.OID == x.Right.Type().OID {
@@ -53,6 +56,22 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 		}
 	}
 	return nil
+}
+
+var negatedComparisons = map[types.Comparison]types.Comparison{"<": ">=", "<=": ">", ">": "<=", ">=": "<", "<>": "="}
+
+// negatedComparison returns a comparison that is equivalent to NOT c, or nil.
+func (o *optimizer) negatedComparison(c plan.Scalar) *plan.Call {
+	call, ok := c.(*plan.Call)
+	if !ok || negatedComparisons[call.Function.Comparison()] == "" {
+		return nil
+	}
+	name := negatedComparisons[call.Function.Comparison()]
+	opposite, err := o.binder.Operator(string(name), call.Arguments[0], call.Arguments[1])
+	if err != nil || opposite.Function.Comparison() != name {
+		return nil
+	}
+	return opposite
 }
 
 // indexedColumn returns the column that s refers to, if it is in own, the set of the scanned table's columns. It looks

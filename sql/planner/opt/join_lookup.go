@@ -13,13 +13,20 @@ import (
 func (o *optimizer) addLookupJoins(c *candidates, g *group, p *joinPair) {
 	_, ok := p.right.node.(*plan.Scan)
 	if !ok || p.nullAware || p.kind == plan.Right || p.kind == plan.Full ||
-		slices.ContainsFunc(p.on, plan.HasSubquery) {
+		slices.ContainsFunc(p.on, hasVolatileSubquery) {
 		return
 	}
 	if len(c.order) > 0 && p.left.hasKeys(c.order) {
 		o.addLookupJoinsFrom(c, g, p, o.best(p.left, c.required))
 	}
 	o.addLookupJoinsFrom(c, g, p, o.best(p.left, required{fraction: c.fraction}))
+}
+
+func hasVolatileSubquery(s plan.Scalar) bool {
+	return plan.AnyScalar(s, func(x plan.Scalar) bool {
+		q, ok := x.(*plan.Subquery)
+		return ok && plan.NodeIsVolatile(q.Query)
+	})
 }
 
 // addLookupJoinsFrom is addLookupJoins for one given plan of the left input.
@@ -98,6 +105,9 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	matches := o.spanRows(scan, j.Index, []plan.Span{{Equal: j.Equal}}, tableRows)
 	if j.Unique {
 		matches = 1
+	}
+	if (j.Kind == plan.Semi || j.Kind == plan.Anti) && len(rest) == 0 {
+		matches = min(matches, 1) // Only the first match is read.
 	}
 	found := l.Rows * math.Max(matches, 0.1)
 	penalty := o.penalty(plan.NestedLoops | plan.IndexScans)

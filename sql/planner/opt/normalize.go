@@ -125,7 +125,7 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 		if plan.HasSubquery(c) {
 			c, bounds = o.hoistBounds(c, input, bounds)
 		}
-		rest = append(rest, o.expandColumnList(c))
+		rest = plan.Conjuncts(o.expandColumnList(c), rest)
 	}
 	n := o.filterBelow(o.normalize(input), rest)
 	if len(bounds) == 0 {

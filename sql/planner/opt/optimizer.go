@@ -73,7 +73,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	o.verify("search", logical.Plan.Root)
 	o.describePlan(logical.Plan)
-	logical.Plan.Root = o.postponeFetches(logical.Plan.Root)
+	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(logical.Plan.Root))
 	o.verify("postpone", logical.Plan.Root)
 	logical.Plan.ParameterSensitive = o.parameterSensitive
 	return nil
@@ -129,6 +129,8 @@ type optimizer struct {
 	// hints is nil if the statement has none. shapes caches the results of shapeOf.
 	hints  *hinting
 	shapes map[plan.Node]*shape
+	// hasDeepOffset is set once bestForLimit has met a deep OFFSET.
+	hasDeepOffset bool
 	// plansMember is set by OptimizeMember.
 	plansMember bool
 }

@@ -253,6 +253,11 @@ func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 		c.add(costed(&n, rows, startup, startup+rows*0.1))
 	}
 	addOver(o.best(g.inputs[0], allRowsAnyOrder))
+	if grouped && len(x.Aggregates) == 0 {
+		if first := o.firstOfOnlyGroup(g.inputs[0], x.GroupBy); first != nil {
+			addOver(first)
+		}
+	}
 	if grouped {
 		for _, order := range o.groupingOrders(g.inputs[0], x.GroupBy, c.order) {
 			addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
@@ -280,9 +285,22 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	}
 	in := o.best(g.inputs[0], allRowsAnyOrder)
 	addOver(in, o.groupedTogether(in, x.On))
+	if first := o.firstOfOnlyGroup(g.inputs[0], x.On); first != nil {
+		addOver(first, true)
+	}
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
 		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
 	}
+}
+
+// firstOfOnlyGroup returns a plan for one row of a group if all of its rows are equal in some columns, or else nil.
+func (o *optimizer) firstOfOnlyGroup(in *group, columns []plan.ColumnID) plan.Node {
+	_, constants := o.provided(o.best(in, allRowsAnyOrder))
+	if !plan.ColumnSetOf(columns...).SubsetOf(constants) || in.node == nil || plan.NodeIsVolatile(in.node) ||
+		!o.Apply(plan.PushLimit) {
+		return nil
+	}
+	return o.bestOfMatches(in, plan.Semi)
 }
 
 // groupingOrders returns input orders in which the rows of each group are adjacent, and which the input provides
@@ -423,7 +441,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	if x.Count != nil {
 		need.fraction = fractionOf(limitOf(x), o.rowsOf(g.inputs[0]))
 	}
-	in := o.best(g.inputs[0], need)
+	in := o.bestForLimit(x, g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)
 	known = known && !x.WithTies && o.Apply(plan.PushLimit)
 	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksOnlyLimitedRows(in)) {
@@ -439,7 +457,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 		c := *x
 		c.Input = in
 		e := in.Estimated()
-		costed(&c, o.rowsOf(g), e.Startup, need.costOf(e.Startup, e.Cost))
+		costed(&c, o.rowsOf(g), e.Startup, max(e.Startup, need.costOf(e.Startup, e.Cost)-skippedCost(x, in)))
 		return &c
 	}
 	if need.fraction == 1 {

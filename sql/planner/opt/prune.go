@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // prune removes unused scan columns, projection items, aggregates and window functions, and joins and groupings that
@@ -32,6 +33,10 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		return &c
 	case *plan.Project:
 		return o.pruneProject(x, needed)
+	case *plan.Filter:
+		if anti := asAntiJoin(x, needed); anti != nil && o.Apply(plan.SimplifyOuterJoin) {
+			return o.prune(anti, needed)
+		}
 	case *plan.Join:
 		if o.canEliminateLeftJoin(x, needed) && o.Apply(plan.EliminateLeftJoin) {
 			return o.prune(x.Left, needed)
@@ -75,6 +80,34 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		n = o.leaveUnread(n, needed)
 	}
 	return o.pruneInputs(n, needed)
+}
+
+// asAntiJoin turns a LEFT JOIN b ON b.k = a.k WHERE b.k IS NULL into an anti join, which needs only the first match of
+// each row. It returns nil if x has another form, or if a column of b is needed.
+func asAntiJoin(x *plan.Filter, needed plan.ColumnSet) plan.Node {
+	j, ok := x.Input.(*plan.Join)
+	if !ok || j.Kind != plan.Left || j.Lateral {
+		return nil
+	}
+	right := plan.ColumnSetOf(j.Right.Output()...)
+	unmatched, rest := plan.Partition(x.Conditions, func(c plan.Scalar) bool {
+		test, ok := c.(*plan.IsNull)
+		if !ok || test.Negated {
+			return false
+		}
+		v, ok := test.Argument.(*plan.Variable)
+		if !ok || !right.Has(v.ID) || v.T.Family == types.TupleFamily {
+			return false
+		}
+		rejectsNull := func(on plan.Scalar) bool { return plan.RejectsNulls(on, plan.ColumnSetOf(v.ID)) }
+		return plan.ColumnNeverNull(j.Right, v.ID) || slices.ContainsFunc(j.On, rejectsNull)
+	})
+	if len(unmatched) == 0 || withScalars(needed, rest).Intersects(right) || plan.NodeIsVolatile(j) {
+		return nil
+	}
+	anti := *j
+	anti.Kind = plan.Anti
+	return plan.WithFilter(&anti, rest)
 }
 
 // pruneInputs keeps n as it is, and reduces its inputs to the columns that n or its ancestors use.

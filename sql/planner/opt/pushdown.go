@@ -43,7 +43,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 		for i, c := range own {
 			own[i] = o.compareDates(c)
 		}
-		own = append(own, slices.DeleteFunc(o.tidRange(x, own), plan.IsTrue)...)
+		own = o.withTIDRange(x, own)
 		if slices.ContainsFunc(own, plan.IsNeverTrue) {
 			return emptyNode(n)
 		}
@@ -105,7 +105,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 				o.keepsGroups(c, partition)
 		})
 		c := *x
-		c.Input = o.push(x.Input, below)
+		c.Input = o.push(o.limitByPosition(x, above), below)
 		return plan.WithFilter(&c, above)
 	case *plan.ProjectSet:
 		sets := plan.ColumnSetOf(plan.SetColumns(x.Sets)...)
@@ -275,10 +275,26 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		c := *x
 		c.Left, c.Right, c.On = o.push(x.Left, toLeft), o.push(x.Right, toRight), on
 		return plan.WithFilter(&c, above)
+	case plan.Full:
+		if j := keptSideFirst(x, conditions); j != nil && o.Apply(plan.SimplifyOuterJoin) {
+			return o.push(j, conditions)
+		}
 	}
 	c := *x
 	c.Left, c.Right = o.push(x.Left, nil), o.push(x.Right, nil)
 	return plan.WithFilter(&c, conditions)
+}
+
+// keptSideFirst turns a full join into a left join if a condition rejects the rows in which one side is NULL-extended.
+// Otherwise it returns nil.
+func keptSideFirst(x *plan.Join, conditions []plan.Scalar) *plan.Join {
+	for _, sides := range [][2]plan.Node{{x.Left, x.Right}, {x.Right, x.Left}} {
+		kept := plan.ColumnSetOf(sides[0].Output()...)
+		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, kept) }) {
+			return &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: sides[0], Right: sides[1], On: x.On}
+		}
+	}
+	return nil
 }
 
 // pushLateral pushes conditions into an inner lateral join. The right input can check conditions on both sides, because

@@ -8,11 +8,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// hoistBounds lets an index range depend on an uncorrelated subquery, as in at > (SELECT max(at) FROM log). Like an
-// InitPlan in PostgreSQL, the subquery is evaluated first. It becomes an item of the left input of a lateral join, and
+// hoistBounds lets an index search depend on an uncorrelated subquery, as in at > (SELECT max(at) FROM log). Like an
+// InitPlan in PostgreSQL, the operand is evaluated first. It becomes an item of the left input of a lateral join, and
 // the condition refers to that column instead. See plan.Join.BindsValues.
 //
-// hoistBounds returns the rewritten condition, and appends the subqueries to items.
+// hoistBounds returns the rewritten condition, and appends the operands to items.
 func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Item) (plan.Scalar, []plan.Item) {
 	if or, ok := c.(*plan.Or); ok { // Keyset pagination on several columns has this form.
 		hoisted := &plan.Or{}
@@ -29,65 +29,111 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 		}
 		return hoisted, items
 	}
-	call, ok := c.(*plan.Call)
-	if ok && call.Function.Meaning == types.SpatialOverlap &&
-		slices.ContainsFunc(plan.ColumnsOf(call).IDs(), o.hasInvertedIndex) {
-		// A shape is often looked up by a name that is not unique. As with an index scan in PostgreSQL, several rows
-		// are then an error even if the table is empty.
-		hoisted := *call
-		hoisted.Arguments = slices.Clone(call.Arguments)
-		for i, value := range call.Arguments {
-			if plan.HasSubquery(value) && plan.IsConstant(value) {
-				hoisted.Arguments[i], items = o.hoistSubqueries(value, items, false)
-			}
-		}
-		return &hoisted, items
+	if let, ok := c.(*plan.Let); ok {
+		return o.hoistRow(let, items)
 	}
-	if !ok || call.Function.Comparison() == "" || call.Function.Comparison() == types.NotEqual {
+	key := o.searchedOperand(c, input)
+	if key == nil {
 		return c, items
 	}
-	own := plan.ColumnSetOf(input.Output()...)
-	for i, value := range call.Arguments {
-		column := indexedColumn(call.Arguments[1-i], own)
-		if column == nil || !plan.HasSubquery(value) || !plan.IsConstant(value) || !o.isIndexed(column.ID) {
-			continue
+	// As in PostgreSQL, a subquery with several rows is an error only if a sequential scan has a row to compare with,
+	// but always for an index scan. A shape is often looked up by a name that is not unique.
+	call, isCall := c.(*plan.Call)
+	usesIndex := (isCall && call.Function.Meaning == types.SpatialOverlap) ||
+		slices.ContainsFunc(plan.ColumnIDsOf(key), o.isOfLargeTable)
+	hoisted := plan.MapChildren(c, func(value plan.Scalar) plan.Scalar {
+		if !plan.HasSubquery(value) || (!usesIndex && o.mayHaveSeveralRows(value)) || !o.Apply(plan.HoistBounds) {
+			return value
 		}
-		hoisted := *call
-		hoisted.Arguments = slices.Clone(call.Arguments)
-		// A subquery with several rows is an error only if the table has a row to compare with.
-		hoisted.Arguments[i], items = o.hoistSubqueries(value, items, true)
-		return &hoisted, items
+		item := plan.Item{ID: o.NewColumn("bound", value.Type()), Value: value}
+		items = append(items, item)
+		return o.Variable(item.ID)
+	}, nil)
+	return hoisted, items
+}
+
+// hoistRow is hoistBounds for a comparison such as (day, id) < (SELECT day, id …), which uses the subquery's row
+// several times.
+func (o *optimizer) hoistRow(let *plan.Let, items []plan.Item) (plan.Scalar, []plan.Item) {
+	columns := plan.ColumnIDsOf(let)
+	if !plan.IsConstant(let.Value) || plan.HasSubquery(let.Body) || !slices.ContainsFunc(columns, o.isIndexed) {
+		return let, items
 	}
-	return c, items
+	if (!slices.ContainsFunc(columns, o.isOfLargeTable) && o.mayHaveSeveralRows(let.Value)) || !o.Apply(plan.HoistBounds) {
+		return let, items
+	}
+	item := plan.Item{ID: o.NewColumn("bound", let.Value.Type()), Value: let.Value}
+	return plan.Substitute(let.Body, map[plan.ColumnID]plan.Scalar{let.ID: o.Variable(item.ID)}), append(items, item)
 }
 
-// hoistSubqueries replaces the scalar subqueries of a value by columns, or only those that have at most one row.
-func (o *optimizer) hoistSubqueries(value plan.Scalar, items []plan.Item, onlyUnique bool) (plan.Scalar, []plan.Item) {
-	value = plan.MapScalar(value, func(s plan.Scalar) plan.Scalar {
-		switch x := s.(type) {
-		case *plan.Case:
-			return s // The subquery may not be reached.
-		case *plan.Subquery:
-			if x.Kind != plan.One || len(x.Outer) > 0 {
-				return s
-			}
-			mayHaveMoreRows := onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{})
-			if mayHaveMoreRows || !o.Apply(plan.HoistBounds) {
-				return s
-			}
-			item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}
-			items = append(items, item)
-			return o.Variable(item.ID)
-		}
+// searchedOperand returns the operand of a condition for which an index may be searched once the other operands have
+// been computed, or nil. input yields the rows.
+func (o *optimizer) searchedOperand(c plan.Scalar, input plan.Node) (key plan.Scalar) {
+	own := plan.ColumnSetOf(input.Output()...)
+	var isComparison bool
+	switch x := c.(type) {
+	case *plan.Call:
+		isComparison = x.Function.Comparison() != "" && x.Function.Comparison() != types.NotEqual
+	case *plan.InList:
+		isComparison = !x.Negated
+	case *plan.AnyAll:
+		isComparison = !x.All && x.Operator.IsEquality()
+	default:
 		return nil
+	}
+	variable := 0
+	plan.VisitChildren(c, func(operand plan.Scalar) {
+		if !plan.IsConstant(operand) {
+			key, variable = operand, variable+1
+		}
 	})
-	return value, items
+	if variable != 1 || plan.HasSubquery(key) || !plan.ColumnsOf(key).SubsetOf(own) {
+		return nil
+	}
+	column := indexedColumn(key, own)
+	switch {
+	case isComparison && column != nil && (o.isIndexed(column.ID) || indexBeginsWith(input, column.ID)):
+	case isComparison && column == nil && slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInIndexExpression):
+	case !slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInInvertedIndex):
+		return nil
+	}
+	return key
 }
 
-// hasInvertedIndex reports whether a column comes from a table that has an inverted index.
-func (o *optimizer) hasInvertedIndex(id plan.ColumnID) bool {
-	t := o.logical.Tables[o.Metadata[id-1].Table]
-	return t != nil && hasInvertedIndex(t)
+// mayHaveSeveralRows reports whether a value has a scalar subquery that is not known to yield at most one row.
+func (o *optimizer) mayHaveSeveralRows(value plan.Scalar) (may bool) {
+	plan.Walk(value, func(s plan.Scalar) {
+		if q, ok := s.(*plan.Subquery); ok && q.Kind == plan.One {
+			may = may || !o.IsUnique(o.normalizedQuery(q), plan.ColumnSet{})
+		}
+	})
+	return may
+}
+
+// isOfLargeTable reports whether a column comes from a table that is known to be too large for a sequential scan.
+func (o *optimizer) isOfLargeTable(id plan.ColumnID) bool {
+	s := o.statistics[o.Metadata[id-1].Table]
+	return s != nil && s.Rows >= fewRows
+}
+
+// isInIndexExpression reports whether a column comes from a table and occurs in an expression of one of its indexes.
+func (o *optimizer) isInIndexExpression(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	t := o.logical.Tables[m.Table]
+	return t != nil && slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
+		return slices.Contains(c.Uses, m.Attribute)
+	})
+}
+
+// isInInvertedIndex reports whether a column comes from a table and is or occurs in a key of an inverted index.
+func (o *optimizer) isInInvertedIndex(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	t := o.logical.Tables[m.Table]
+	return t != nil && slices.ContainsFunc(t.PublicIndexes(), func(ix *catalog.Index) bool {
+		return !ix.IsOrdered() && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+			return k.Column == m.Attribute || slices.Contains(t.Column(k.Column).Uses, m.Attribute)
+		})
+	})
 }
 
 // isIndexed reports whether a column comes from a table and is a key column of one of its indexes.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -77,11 +78,35 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 	n := o.normalized[e]
 	if n == nil {
-		n = o.normalize(o.postponeItems(e.Query, resultColumns(e)))
+		n = e.Query
+		if e.Kind == plan.Exists {
+			n = withSameExistence(n)
+		}
+		n = o.normalize(o.postponeItems(n, resultColumns(e)))
 		if o.normalized == nil {
 			o.normalized = map[*plan.Subquery]plan.Node{}
 		}
 		o.normalized[e] = n
+	}
+	return n
+}
+
+// withSameExistence returns the query of an EXISTS without the sorting and grouping at its top, which would read all
+// rows before the first.
+func withSameExistence(n plan.Node) plan.Node {
+	switch x := n.(type) {
+	case *plan.Limit:
+		if keepsExistence(x) {
+			return plan.MapNode(n, withSameExistence, keepScalar)
+		}
+	case *plan.Aggregate:
+		if len(x.GroupBy) > 0 && len(x.GroupingSets) == 0 && len(x.Aggregates) == 0 {
+			return withSameExistence(x.Input)
+		}
+	case *plan.Project, *plan.Sort, *plan.DistinctRows:
+		if !plan.NodeIsVolatile(n) {
+			return withSameExistence(n.Inputs()[0])
+		}
 	}
 	return n
 }
@@ -343,9 +368,7 @@ func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar
 	query := o.normalizedQuery(e)
 	switch e.Kind {
 	case plan.Exists:
-		count := o.countOf(0)
-		return o.joinAggregate(&plan.Aggregate{Input: query, Aggregates: []plan.AggregateItem{count}},
-			o.compareCount(count.ID, ">", 0), input)
+		return o.joinExists(query, input)
 	case plan.Any, plan.All:
 		return o.joinQuantified(e, query, input)
 	case plan.Rows:
@@ -384,6 +407,33 @@ func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar
 	return o.Variable(e.Columns[0]), &plan.Join{
 		Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: inner, On: on,
 	}, true
+}
+
+// joinExists decorrelates EXISTS where its value is needed, for example in a select list or below OR. It declines
+// where a join would read all matches of an outer row although a subplan finds the first one cheaply.
+func (o *optimizer) joinExists(query, input plan.Node) (plan.Scalar, plan.Node, bool) {
+	inner, on, ok := o.pullUp(query, allRows)
+	if !ok || len(on) == 0 || queryMayFail(query) {
+		return nil, nil, false
+	}
+	// IS NOT NULL is also false for a row with a NULL field, which can have a match.
+	if keys, on, ok := o.groupByCorrelation(inner, on); ok && o.TypeOf(keys.GroupBy[0]).Family != types.TupleFamily {
+		return &plan.IsNull{Argument: o.Variable(keys.GroupBy[0]), Negated: true},
+			&plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: keys, On: on}, true
+	}
+	var compared plan.ColumnSet
+	for _, c := range on {
+		mine, _, _ := o.correlation(c, plan.ColumnSetOf(inner.Output()...))
+		plan.AddColumns(&compared, mine)
+	}
+	if compared.Empty() || slices.ContainsFunc(compared.IDs(), func(id plan.ColumnID) bool {
+		return indexBeginsWith(inner, id)
+	}) {
+		return nil, nil, false
+	}
+	count := o.countOf(0)
+	return o.joinAggregate(&plan.Aggregate{Input: query, Aggregates: []plan.AggregateItem{count}},
+		o.compareCount(count.ID, ">", 0), input)
 }
 
 // joinArray decorrelates ARRAY(SELECT …), which is like array_agg except that it yields an empty array for no rows.
@@ -488,7 +538,8 @@ func (o *optimizer) joinAggregate(
 	agg *plan.Aggregate, value plan.Scalar, input plan.Node,
 ) (plan.Scalar, plan.Node, bool) {
 	inner, on, ok := o.pullUp(agg.Input, allRows)
-	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) {
+	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) ||
+		o.findsExtrema(agg, inner, on) {
 		return nil, nil, false
 	}
 	// Grouping first would also compute the groups that match no outer row. It also needs to know each result for no
@@ -508,6 +559,39 @@ func (o *optimizer) joinAggregate(
 		out.Aggregates = append(out.Aggregates, item)
 	}
 	return value, out, true
+}
+
+// findsExtrema reports whether a correlated subquery computes only min and max, which a subplan reads from the ends of
+// index spans that are long. A join would read all of their entries. inner and on are the results of pullUp.
+func (o *optimizer) findsExtrema(agg *plan.Aggregate, inner plan.Node, on []plan.Scalar) bool {
+	var fixed plan.ColumnSet
+	inner = unprojected(inner)
+	if f, ok := inner.(*plan.Filter); ok {
+		inner, fixed = f.Input, plan.WithConstantColumns(fixed, f.Conditions)
+	}
+	scan, ok := inner.(*plan.Scan)
+	if !ok || scan.Table.Hierarchy != nil {
+		return false
+	}
+	all := o.tableRows(scan.Table)
+	entries := all
+	for _, c := range on {
+		mine, _, _ := o.correlation(c, plan.ColumnSetOf(scan.Output()...))
+		if id := comparedColumn(plan.StripTextCast(mine)); id != 0 {
+			fixed.Add(id)
+			entries /= o.distinctValues(scan.Table, o.Metadata[id-1].Attribute, all)
+		}
+	}
+	isMissing := func(a plan.AggregateItem) bool {
+		isExtremum := (a.Function.Meaning == types.Min || a.Function.Meaning == types.Max) && a.Filter == 0
+		return !isExtremum || !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
+			keys := o.indexOrder(scan, ix, false)
+			at := slices.IndexFunc(keys, func(k plan.OrderKey) bool { return !fixed.Has(k.ID) })
+			isCorrelated := at >= 0 && plan.ColumnsOf(on...).Intersects(plan.ColumnSetOf(plan.KeyColumns(keys[:at+1])...))
+			return isCorrelated && keys[at].ID == a.Arguments[0]
+		})
+	}
+	return entries >= startCost && !slices.ContainsFunc(agg.Aggregates, isMissing)
 }
 
 // needsOwnGroup reports whether an aggregate in a correlated subquery must be computed separately for each outer row,

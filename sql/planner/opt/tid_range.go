@@ -1,15 +1,18 @@
 package opt
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// tidRange returns the conditions on the primary key that the bounds of ctid among the conditions of a scan imply. They
-// may select more rows, so the original conditions must still be checked.
-func (o *optimizer) tidRange(scan *plan.Scan, conditions []plan.Scalar) []plan.Scalar {
+// withTIDRange adds to the conditions of a scan those on the primary key that the bounds of ctid among them imply.
+// These may select more rows, so the bounds are still checked.
+func (o *optimizer) withTIDRange(scan *plan.Scan, conditions []plan.Scalar) []plan.Scalar {
 	var tid, low, high plan.Scalar
+	var bounds []plan.Scalar
 	for _, c := range conditions {
 		call, ok := c.(*plan.Call)
 		if !ok || len(call.Arguments) != 2 || call.Function.Comparison() == "" {
@@ -28,21 +31,35 @@ func (o *optimizer) tidRange(scan *plan.Scan, conditions []plan.Scalar) []plan.S
 		}
 		switch name {
 		case ">", ">=":
-			tid, low = column, value
+			tid, low, bounds = column, value, append(bounds, c)
 		case "<", "<=":
-			tid, high = column, value
+			tid, high, bounds = column, value, append(bounds, c)
 		}
 	}
 	if tid == nil {
-		return nil
+		return conditions
 	}
+	shared := &plan.Variable{ID: o.NewColumn("ctid", types.Tid), T: types.Tid} // The ctid is computed only once.
+	check := plan.MapScalar(plan.Conjunction(bounds), func(s plan.Scalar) plan.Scalar {
+		if plan.EqualScalars(s, tid) {
+			return shared
+		}
+		return nil
+	})
+	rest := slices.DeleteFunc(slices.Clone(conditions), func(c plan.Scalar) bool { return slices.Contains(bounds, c) })
+	rest = append(rest, slices.DeleteFunc(o.keysOfTIDs(tid.(*plan.Call), low, high), plan.IsTrue)...)
+	return append(rest, &plan.Let{ID: shared.ID, Value: tid, Body: check})
+}
+
+// keysOfTIDs returns conditions that hold for each row whose ctid is between two inclusive bounds, which may be nil.
+func (o *optimizer) keysOfTIDs(tid *plan.Call, low, high plan.Scalar) []plan.Scalar {
 	if low == nil {
 		low = &plan.Constant{Value: types.NarrowTID(0), T: types.Tid}
 	}
 	if high == nil {
 		high = &plan.Constant{Value: types.NarrowTID(1<<48 - 1), T: types.Tid}
 	}
-	key, ts := tid.(*plan.Call).Arguments, tid.(*plan.Call).Function.Overload.Args
+	key, ts := tid.Arguments, tid.Function.Overload.Args
 	segments := rowenc.TIDSegments(ts)
 	if segments == nil {
 		return []plan.Scalar{o.binder.Fold(plan.MayHaveTIDs(ts, low, high))}

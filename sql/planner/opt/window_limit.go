@@ -34,15 +34,12 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 				return n
 			}
 		case *plan.Window:
-			hasOneOrder := len(y.PartitionBy) == 0 && len(y.OrderBy) > 0 && (sort == nil || o.hasWindowOrder(sort, y))
-			if !hasOneOrder || slices.ContainsFunc(y.Functions, looksAhead) || !o.Apply(plan.LimitWindow) {
+			if !canStopEarly(y) || (sort != nil && !o.hasWindowOrder(sort, y)) || !o.Apply(plan.LimitWindow) {
 				return n
 			}
 			w := *y
-			w.Input = &plan.Limit{
-				Input: &plan.Sort{Input: y.Input, Keys: y.OrderBy}, Count: count, WithTies: true, Keys: y.OrderBy,
-				Approximate: !slices.ContainsFunc(y.Functions, readsFrame),
-			}
+			first := firstRowsOf(y, count)
+			first.Approximate, w.Input = !slices.ContainsFunc(y.Functions, readsFrame), first
 			return &w
 		default:
 			return n
@@ -50,6 +47,46 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 		return plan.MapNode(n, func(in plan.Node) plan.Node { return rewrite(in, sort) }, keepScalar)
 	}
 	return plan.MapNode(x, func(in plan.Node) plan.Node { return rewrite(in, nil) }, keepScalar)
+}
+
+// canStopEarly reports whether the first results of a Window depend only on its first rows and their peers.
+func canStopEarly(w *plan.Window) bool {
+	return len(w.PartitionBy) == 0 && len(w.OrderBy) > 0 && !slices.ContainsFunc(w.Functions, looksAhead)
+}
+
+// firstRowsOf returns the first count rows of the input of a Window in its order, and their peers.
+func firstRowsOf(w *plan.Window, count plan.Scalar) *plan.Limit {
+	return &plan.Limit{Input: &plan.Sort{Input: w.Input, Keys: w.OrderBy}, Count: count, WithTies: true, Keys: w.OrderBy}
+}
+
+// limitByPosition returns the input of a Window without the rows that a condition such as row_number() OVER (…) <= 20
+// excludes from the result, like a Run Condition in PostgreSQL. The conditions must still be checked.
+func (o *optimizer) limitByPosition(w *plan.Window, conditions []plan.Scalar) plan.Node {
+	var positions plan.ColumnSet
+	for _, f := range w.Functions {
+		if f.Function.Meaning == types.RowPosition {
+			positions.Add(f.ID)
+		}
+	}
+	if positions.Empty() || !canStopEarly(w) || plan.NodeIsVolatile(w) {
+		return w.Input
+	}
+	for _, c := range conditions {
+		var last plan.Scalar
+		switch k := o.constrain(c, positions); {
+		case k == nil:
+			continue
+		case k.high != nil:
+			last = k.high.Value
+		case len(k.equal) == 1:
+			last = k.equal[0]
+		}
+		if last != nil && plan.IsConstant(last) && !plan.HasSubquery(last) && o.Apply(plan.LimitWindow) {
+			none := &plan.Constant{Value: types.Int(0), T: types.Int8}
+			return firstRowsOf(w, o.binder.Fold(&plan.Extremum{Arguments: []plan.Scalar{last, none}, T: types.Int8}))
+		}
+	}
+	return w.Input
 }
 
 // hasWindowOrder reports whether a Sort above a Window has its order. Each may compute the keys for itself.

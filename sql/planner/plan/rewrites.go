@@ -18,7 +18,8 @@ const (
 	InlineCTE
 	// RemoveBarrier drops a security barrier. WHERE secret::int = 0 would reveal a hidden row in its error.
 	RemoveBarrier
-	// LimitWindow moves a LIMIT below window functions. lead() would not see the row after the last one.
+	// LimitWindow moves a LIMIT, or a bound of row_number(), below window functions. lead() would not see the row after
+	// the last one.
 	LimitWindow
 	// MaterializeKeys moves a locking subquery into a CTE, so that it can be joined. A correlated one cannot move.
 	MaterializeKeys
@@ -51,7 +52,8 @@ const (
 	MergeProjections
 	// PushConditions checks conditions as early as possible. Below a LIMIT they would select other rows.
 	PushConditions
-	// SimplifyOuterJoin makes a left join inner if a condition rejects its NULL-extended rows. b.x IS NULL does not.
+	// SimplifyOuterJoin makes a join inner or left if a condition rejects its NULL-extended rows, and anti if it accepts
+	// only those. b.x IS NULL does neither if a match can have a NULL there.
 	SimplifyOuterJoin
 	// SemiJoinAsInner makes a semi join inner if each row has at most one match. Otherwise rows would be repeated.
 	SemiJoinAsInner
@@ -87,13 +89,15 @@ const (
 	PrunePartitions
 	// LeaveUnread does not read the columns of a changed row that may be large. A trigger would see them as NULL.
 	LeaveUnread
-	// PostponeFetch fetches large values above sorts, limits and joins. A recheck below must have them already.
+	// PostponeFetch fetches large values above sorts, limits and joins, and any unsorted column above a deep OFFSET. A
+	// recheck below must have them already.
 	PostponeFetch
 	// ReadLength takes the length of a large value from its row. A column that was added with a default is not there.
 	ReadLength
 	// HedgeLimit gives a fallback to a plan that bets on an early LIMIT. A volatile call would be repeated.
 	HedgeLimit
-	// PostponeItems computes an expression only for the rows that need it. coalesce(b.x, 0) must not pass an outer join.
+	// PostponeItems computes an expression only for the rows that need it. coalesce(b.x, 0) must stay below an outer
+	// join.
 	PostponeItems
 
 	// AllRewrites is the set of all rewrites.

@@ -1,0 +1,81 @@
+package sql_test
+
+import (
+	"regexp"
+	"strconv"
+	"testing"
+
+	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+// TestReadsOnlyWhatIsNeeded counts the entries that queries read where PostgreSQL uses an index or stops early. Reading
+// the whole of a large table would exceed the limit.
+func TestReadsOnlyWhatIsNeeded(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `
+		CREATE FUNCTION tens(int[]) RETURNS int[] IMMUTABLE LANGUAGE sql AS 'SELECT ARRAY(SELECT x / 10 FROM unnest($1) x)';
+		CREATE FUNCTION top(int[]) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT max(x) FROM unnest($1) x';
+		CREATE TABLE few (id int PRIMARY KEY, k int);
+		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text);
+		CREATE TABLE named (name text PRIMARY KEY);
+		CREATE INDEX ON many (few);
+		CREATE INDEX ON many (at);
+		CREATE INDEX ON many (lower(name));
+		CREATE INDEX ON many (top(list));
+		CREATE INDEX ON many USING gin (tens(list));
+		CREATE INDEX ON many USING gin (list);
+		CREATE VIEW counted AS SELECT *, (SELECT count(*) FROM many o WHERE o.id < m.at) n FROM many m;
+		INSERT INTO few SELECT i, i FROM generate_series(0, 2) i;
+		INSERT INTO many SELECT i, i % 3, i % 3, i, ARRAY[i], 'N' || i FROM generate_series(1, 3000) i;
+		INSERT INTO named SELECT name || ' and more' FROM many`)
+	sqltest.Run(t, c, "ANALYZE")
+	pairs := regexp.MustCompile(`pairs=(\d+)`)
+	for _, query := range []string{
+		"SELECT * FROM many WHERE top(list) = 7",
+		"SELECT * FROM many WHERE tens(list) && tens('{70}')",
+		"SELECT * FROM many WHERE list && ARRAY(SELECT k FROM few)",
+		"SELECT * FROM many WHERE lower(name) = (SELECT 'n' || id FROM few WHERE k = 2)",
+		"SELECT * FROM many WHERE at IN ((SELECT min(k) FROM few), (SELECT max(k) FROM few))",
+		"SELECT * FROM many WHERE at = ANY ((SELECT array_agg(k) FROM few)::int[])",
+		"SELECT * FROM few f JOIN many m ON m.id = (SELECT id FROM many WHERE at > f.k ORDER BY at LIMIT 1)",
+		"SELECT * FROM many WHERE ctid BETWEEN '(0,5)' AND '(0,9)'",
+		"SELECT * FROM many WHERE ctid >= '(1,0)'",
+		"SELECT * FROM named WHERE ctid >= '(1,0)' AND ctid < '(9,0)'",
+		"SELECT * FROM many WHERE current_user = 'nobody'",
+		"SELECT * FROM many WHERE (SELECT max(k) FROM few) = 9",
+		"SELECT * FROM many WHERE NOT EXISTS (SELECT FROM few)",
+		"SELECT * FROM few f WHERE EXISTS (SELECT FROM many WHERE few = f.id)",
+		"SELECT * FROM few f WHERE NOT EXISTS (SELECT FROM many WHERE few = f.id)",
+		"SELECT * FROM few f WHERE EXISTS (SELECT FROM many WHERE k = f.k)",
+		"SELECT * FROM few f WHERE EXISTS (SELECT FROM many WHERE k >= f.k)",
+		"SELECT * FROM few f WHERE EXISTS (SELECT FROM many WHERE few = f.id AND id > f.k)",
+		"SELECT EXISTS (SELECT FROM many WHERE few = f.id), EXISTS (SELECT FROM many WHERE k >= f.k) FROM few f",
+		"SELECT EXISTS (SELECT FROM many a, many b WHERE a.k < b.k)",
+		"SELECT EXISTS (SELECT DISTINCT k FROM many ORDER BY 1), EXISTS (SELECT k FROM many GROUP BY 1)",
+		"SELECT f.* FROM few f LEFT JOIN many m ON m.few = f.id WHERE m.id IS NULL",
+		"SELECT (SELECT max(id) FROM many WHERE few = f.id), (SELECT min(at) FROM many WHERE at > f.k) FROM few f",
+		"SELECT * FROM few WHERE k = 9 AND id NOT IN (SELECT k FROM many)",
+		"SELECT * FROM many a FULL JOIN many b ON a.id = b.id WHERE b.at = 7",
+		"SELECT * FROM many WHERE NOT at > 5",
+		"SELECT id FROM many WHERE (at, id) > (SELECT at, id FROM many WHERE id = 2990)",
+		"WITH m AS (SELECT * FROM many) SELECT id FROM m WHERE at < (SELECT max(k) FROM few)",
+		"SELECT DISTINCT few FROM many WHERE few = 1",
+		"SELECT * FROM (SELECT id, row_number() OVER (ORDER BY at) n FROM many) m WHERE n BETWEEN 11 AND 20",
+		"SELECT n FROM counted ORDER BY at LIMIT 3",
+		"SELECT sum(n) FILTER (WHERE at = 2), max(CASE WHEN at = 3 THEN n END) FROM counted WHERE id < 200",
+	} {
+		plan, read := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) "+query), 0
+		for _, m := range pairs.FindAllStringSubmatch(plan, -1) {
+			n, _ := strconv.Atoi(m[1])
+			read += n
+		}
+		if read > 800 {
+			t.Errorf("%s reads %d entries:\n%s", query, read, plan)
+		}
+	}
+	whole := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) SELECT * FROM many ORDER BY at LIMIT 5 OFFSET 2900")
+	if !regexp.MustCompile(`using many_at_idx.*pairs=`).MatchString(whole) {
+		t.Errorf("a deep OFFSET should skip the entries of an index:\n%s", whole)
+	}
+}
