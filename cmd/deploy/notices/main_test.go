@@ -13,7 +13,7 @@ import (
 
 // ownData matches the embedded files that were written for Cairn.
 var ownData = []string{
-	"cmd/console/assets/*", "cmd/console/assets/pages/*", "docs/examples/*/*.sql", "sql/catalog/*/gaps.txt",
+	"cmd/console/assets/*", "cmd/console/assets/pages/*", "docs/examples/*/*.sql", "sql/system/*/gaps.txt",
 }
 
 func TestNoticesAreCurrent(t *testing.T) {
