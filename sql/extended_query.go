@@ -91,17 +91,10 @@ func (s *Session) parseStatement(name, text string, parameters []types.OID, d di
 			}
 			p.Declared = append(p.Declared, t)
 		}
-		list, err := s.kept.Statements.ParseCached(d, text)
-		if err != nil {
+		if err := s.kept.Statements.ParsePrepared(p); err != nil {
 			return err
 		}
-		if len(list) > 1 {
-			return pgerror.New(pgerror.Syntax, "cannot insert multiple commands into a prepared statement")
-		}
-		if len(list) == 1 {
-			p.Statement = list[0]
-			s.notices.NoteLongNames(&p.Statement)
-		}
+		s.notices.NoteLongNames(&p.Statement)
 		if err := s.tx.CheckFailed(p.Statement.AST); err != nil && p.Statement.AST != nil {
 			return err
 		}

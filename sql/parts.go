@@ -116,7 +116,7 @@ func (s *Session) connectQueries() {
 	s.planner = planning.Planner{
 		Cache: &node.plans, Manager: c.Catalog, RowChanges: node.features.Changes, Memory: s.memory, Types: &s.types,
 		Notices: &s.notices, Settings: &s.kept.Settings, Scope: &s.kept.Scope, Tx: &s.tx, Guard: &s.guard,
-		Audit: &s.audit, Env: &s.env, Dialect: s.kept.Dialect,
+		Audit: &s.audit, Env: &s.env, Dialect: s.kept.Dialect, Vacuum: node.changes,
 		CurrentKey: s.kept.Portals.CurrentKey, TriggerFields: plpgsql.TriggerFields,
 	}
 	s.views = planning.ViewMaintainer{

@@ -58,6 +58,8 @@ type RowChanges struct {
 	Unindexed int64
 	// Rekeyed counts the updated rows whose primary key has changed.
 	Rekeyed int64
+	// Unexpected is a number of rows that a statement has met although the statistics did not predict them, or 0.
+	Unexpected int64
 }
 
 // Rows returns the total number of changed rows.
@@ -78,6 +80,12 @@ const (
 
 // left returns how many more rows can change before the table is due for analysis.
 func (t *RowCounters) left() int64 { return dueAfter + int64(dueAfterFraction*t.Rows) - t.Modified }
+
+// mayExplain reports whether the changes since the last analysis may account for a number of unexpected rows.
+func (t *RowCounters) mayExplain(unexpected int64) bool {
+	const fraction = 4
+	return unexpected > 0 && t.Modified > max(dueAfter, unexpected/fraction)
+}
 
 // IsDueForVacuum reports whether enough of the rows in the table's GIN indexes may be stale for an automatic VACUUM.
 func (t *RowCounters) IsDueForVacuum() bool {
@@ -190,7 +198,7 @@ func (m *Manager) CountChanges(
 			counters.Live, counters.Modified = max(0, counters.Live+c.Inserted-c.Deleted), counters.Modified+c.Rows()
 			counters.Unindexed += c.Unindexed
 			counters.Unchecked += c.Rows()
-			if counters.left() < 0 && counters.Job == 0 {
+			if (counters.left() < 0 || counters.mayExplain(c.Unexpected)) && counters.Job == 0 {
 				if counters.Job, err = ask(ctx, t, c.Table); err != nil {
 					return err
 				}
@@ -217,12 +225,12 @@ func (m *Manager) CountChanges(
 	return left, err
 }
 
-// ConfirmDue reports whether a table is still due for its pending auto-analyze job. If it is not, for example after a
+// ConfirmDue reports whether a table still has changes for its pending auto-analyze job. If not, for example after a
 // manual ANALYZE, ConfirmDue records that the job has ended.
 func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "confirm analysis"}, func(ctx context.Context, t *txn.Txn) error {
 		return changeCounters(ctx, t, id, func(counters *RowCounters) {
-			due = counters.left() < 0
+			due = counters.Modified > dueAfter
 			if !due {
 				counters.Job = 0
 			}

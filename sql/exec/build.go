@@ -202,7 +202,7 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 
 // measured wraps each operator and does four things for it. If the operator returns rows together with an error
 // (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
-// large. It lets other nodes produce the rows instead (gather). And it counts rows and time for EXPLAIN ANALYZE.
+// large. It lets other nodes produce the rows instead (gather). And it counts rows, and time for EXPLAIN ANALYZE.
 type measured struct {
 	plan.ActualStats
 	rt        *runtime
@@ -226,13 +226,13 @@ type measured struct {
 func (m *measured) Open(ctx context.Context) error {
 	m.failure, m.split = nil, nil
 	m.gather.reset()
-	if !m.rt.env.Statistics {
-		return m.op.Open(ctx)
-	}
 	if m.execution != m.rt.execution {
 		m.ActualStats, m.execution = plan.ActualStats{}, m.rt.execution
 	}
 	m.Loops++
+	if !m.rt.env.Statistics {
+		return m.op.Open(ctx)
+	}
 	m.started, m.earlier = false, m.Total
 	begin := time.Now()
 	err := m.op.Open(ctx)
@@ -252,6 +252,9 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 		return nil, err
 	}
 	b, err := m.next(ctx)
+	if b != nil {
+		m.Rows += int64(b.Length)
+	}
 	if m.rt.interrupted.Load() {
 		return nil, cmp.Or(ctx.Err(), context.Canceled)
 	}
@@ -289,9 +292,6 @@ func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 	if !m.started {
 		m.started = true
 		m.Startup += m.Total - m.earlier
-	}
-	if b != nil {
-		m.Rows += int64(b.Length)
 	}
 	return b, err
 }

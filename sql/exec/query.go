@@ -111,6 +111,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.view = env.Txn.View()
 	}
 	rt.execution++
+	rt.pairsRead.Store(0)
 	rt.interrupted.Store(false)
 	rt.outerVersion++
 	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil
@@ -146,6 +147,7 @@ type Query struct {
 	prepared *Prepared
 	opened   bool
 	finished bool
+	failed   bool
 	// buffered holds the result rows of a plan that writes, such as those of RETURNING.
 	buffered *spool
 	out      *vector.Batch
@@ -169,7 +171,9 @@ func (q *Query) Open(ctx context.Context) error {
 	rt := q.prepared.rt
 	rt.env.Callers.enter(q.prepared)
 	defer rt.env.Callers.leave()
-	return rt.outcome(q.prepared.root.Open(ctx))
+	err := rt.outcome(q.prepared.root.Open(ctx))
+	q.failed = err != nil
+	return err
 }
 
 // Expect promises that the caller will read the given number of further rows, or all rows if it is 0. The query
@@ -185,6 +189,12 @@ func (q *Query) Expect(rows int64) {
 // Next returns the next batch of rows, or nil at the end. For a plan that writes, the first call performs all writes
 // and constraint checks before it returns any rows.
 func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
+	b, err := q.nextResult(ctx)
+	q.failed = q.failed || err != nil
+	return b, err
+}
+
+func (q *Query) nextResult(ctx context.Context) (*vector.Batch, error) {
 	p := q.prepared
 	p.rt.ctx = ctx
 	if !p.writes {
@@ -363,6 +373,28 @@ func (q *Query) Run(ctx context.Context) (int64, error) {
 // RowsAffected returns the number of rows that the statement has inserted, updated or deleted so far, excluding those
 // of data-modifying CTEs.
 func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
+
+// Failed reports whether the execution has ended in an error.
+func (q *Query) Failed() bool { return q.failed }
+
+// PairsRead returns the number of rows and index entries that the execution has read so far, except in the stages of a
+// distributed query.
+func (q *Query) PairsRead() int64 { return q.prepared.rt.pairsRead.Load() }
+
+// Observed returns what the nodes that have run have done so far, in no particular order. The query must be open.
+func (q *Query) Observed() (list []plan.Observed) {
+	for n, m := range q.prepared.stats {
+		if m.execution != q.prepared.rt.execution {
+			continue
+		}
+		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops}
+		if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok {
+			one.Pairs = r.reads().Pairs
+		}
+		list = append(list, one)
+	}
+	return list
+}
 
 // Actual returns the measurements of a node if Env.Statistics is set. It returns nil if the node never ran.
 func (q *Query) Actual(n plan.Node) *plan.ActualStats {

@@ -393,10 +393,9 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached adds entries to the statistics.
 func (f *fetcher) countCached(r segmentRange) {
+	f.countPairs(int64(r.end - r.first))
 	if f.rt.env.Statistics {
-		to := f.stats()
-		to.pairs.Add(int64(r.end - r.first))
-		to.bytes.Add(int64(r.Bytes(r.first, r.end)))
+		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}
 }
 

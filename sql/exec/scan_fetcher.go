@@ -88,7 +88,7 @@ type fetcher struct {
 	sharedStats *fetchStats // if set, used instead of ownStats
 }
 
-// fetchStats counts a fetcher's reads in one execution, for EXPLAIN ANALYZE.
+// fetchStats counts a fetcher's reads in one execution. Only pairs is kept without Env.Statistics.
 type fetchStats struct {
 	execution                     uint64
 	pairs, bytes, fragmentResults atomic.Int64
@@ -302,9 +302,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 		return err
 	}
 	raise(&f.rt.footprint.pages, &f.peak, f.account.used)
-	if f.rt.env.Statistics {
-		f.count(responses)
-	}
+	f.count(responses)
 	sent := len(responses)
 	left := 0 // number of resume spans
 	for i := range responses {
@@ -384,20 +382,31 @@ func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 
 // count adds the responses to the first remaining spans to the statistics.
 func (f *fetcher) count(responses []kvpb.Response) {
-	to := f.stats()
-	to.bytes.Add(f.bytesOf(responses))
+	var pairs, fragmentResults, fragmentBytes int64
 	for i := range responses {
 		r := &responses[i]
-		to.pairs.Add(int64(len(r.Rows)))
+		pairs += int64(len(r.Rows))
 		if r.Value != nil {
-			to.pairs.Add(1)
+			pairs++
 		}
 		if r.FragmentResult != nil {
-			to.fragmentResults.Add(1)
-			to.pairs.Add(r.NumKeys)
-			to.bytes.Add(r.Int - int64(len(r.FragmentResult)))
+			fragmentResults++
+			pairs += r.NumKeys
+			fragmentBytes += r.Int - int64(len(r.FragmentResult))
 		}
 	}
+	f.countPairs(pairs)
+	if f.rt.env.Statistics {
+		to := f.stats()
+		to.bytes.Add(f.bytesOf(responses) + fragmentBytes)
+		to.fragmentResults.Add(fragmentResults)
+	}
+}
+
+// countPairs counts rows or index entries that the fetcher has read.
+func (f *fetcher) countPairs(pairs int64) {
+	f.stats().pairs.Add(pairs)
+	f.rt.pairsRead.Add(pairs)
 }
 
 func (f *fetcher) close() {

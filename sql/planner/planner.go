@@ -106,7 +106,7 @@ func optionsOf(c *bind.Context) opt.Options {
 	return opt.Options{
 		Resolver: c.Resolver, Unlocked: c.WithoutLocks(),
 		PlanMembers: c.PlanMembers, Disabled: c.Disabled,
-		Values: c.Values, Hints: c.Hints,
+		Values: c.Values, Hints: c.Hints, Findings: c.Findings,
 	}
 }
 

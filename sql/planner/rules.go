@@ -93,8 +93,7 @@ func (r *rewriter) dependOn(p *plan.Plan) {
 	w.Volatile = w.Volatile || p.Volatile
 	w.CallsRoutines = w.CallsRoutines || p.CallsRoutines
 	w.CallsVolatileRoutines = w.CallsVolatileRoutines || p.CallsVolatileRoutines
-	w.ParameterSensitive = w.ParameterSensitive || p.ParameterSensitive
-	w.Specialized = w.Specialized || p.Specialized
+	w.Assumptions.Add(&p.Assumptions)
 	if p.Epoch != w.Epoch {
 		w.Epoch = 0
 	}

@@ -320,24 +320,21 @@ func (n *nestedStatement) runPlanned(
 		}
 		defer rn.Account.Shrink(p.cached.Plan.Bytes)
 	}
-	e, err := p.takeRun(ctx, rn, v)
+	e, err := n.takeRun(ctx, statement.AST, p, v)
 	if err != nil {
 		return result, err
 	}
 	defer p.putRun(e)
-	executable, err := n.customPlan(ctx, statement.AST, p, v, e)
-	if err != nil {
-		return result, err
-	}
 	rn.Env.Fill(&e.env)
 	e.env.View = view
-	rn.Planner.ReportPlan(executable.Plan())
-	q, err := executable.Start(ctx, &e.env)
+	rn.Planner.ReportPlan(e.chosen.Plan)
+	q, err := e.executable.Start(ctx, &e.env)
 	if err != nil {
 		return result, err
 	}
 	result = plpgsql.Result{RowType: p.rowType, Tag: planning.TagNames[p.cached.Plan.Tag]}
 	result.Count, err = e.read(ctx, q, p, limit, emit)
+	rn.Planner.Review(e.chosen, p.source, e.env.Parameters, q)
 	if closing := q.Close(); err == nil {
 		err = closing
 	}

@@ -112,22 +112,16 @@ func (n *nestedStatement) openQuery(
 		p.cached.Plan.Rewritten != nil || planning.ModifiesRows(p.cached.Plan.Root) {
 		return nil, err
 	}
-	e, err := p.takeRun(ctx, rn, v)
-	if err != nil {
-		return nil, err
-	}
-	executable, err := n.customPlan(ctx, planned, p, v, e)
+	e, err := n.takeRun(ctx, planned, p, v)
 	if err != nil {
 		return nil, err
 	}
 	source := n.prepared(&n.statements[0])
-	portal, err := rn.Portals.OpenCursor(ctx, declare, source, p.cached, executable, e.env.Parameters, view)
+	portal, err := rn.Portals.OpenCursor(ctx, declare, source, e.chosen, e.executable, e.env.Parameters, view)
 	if err != nil {
 		return nil, err
 	}
-	if executable == e.executable {
-		portal.Release = func() { p.putRun(e) }
-	}
+	portal.Release = func() { p.putRun(e) }
 	return &nestedCursor{runner: rn, portal: portal, rowType: p.rowType, promised: firstPrefetch}, nil
 }
 

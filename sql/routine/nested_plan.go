@@ -21,14 +21,17 @@ type nestedPlan struct {
 	// Substitution lists the variables that the plan has as parameters.
 	bind.Substitution
 	cached *planning.Cached
+	source *planning.Source // nil if simple is set
 	// environment is the one in which the plan was made, and generation is the last routineCache.generation at which it
 	// was found to be valid.
 	environment planEnvironment
 	generation  uint64
 	// rowType describes the result rows, or is nil if the statement returns none.
 	rowType *types.T
-	// idle holds the operators of finished executions. There are several after a recursion.
-	idle []*planRun
+	// idle holds the operators of finished executions, latest first. There are several after a recursion, or if custom
+	// plans have run. values is a buffer for takeRun.
+	idle   []*planRun
+	values []types.Datum
 
 	// simple is set for an expression that needs no query. Its result has the type valueType. volatile is set if it
 	// calls a volatile function, and borrows if it keeps no reference to the arrays that it reads.
@@ -39,12 +42,13 @@ type nestedPlan struct {
 
 // planRun holds the operators and buffers of one run of a nestedPlan.
 type planRun struct {
-	executable *exec.Prepared
+	chosen     *planning.Cached
+	executable *exec.Prepared // the operators of chosen
 	env        exec.Env
 	row        []types.Datum
 }
 
-// maxIdleRuns limits the operators that a plan keeps after a recursion.
+// maxIdleRuns limits the operators that a plan keeps.
 const maxIdleRuns = 8
 
 // isValid reports whether a plan, which may be nil, can run with the current schema, settings and variables.
@@ -170,7 +174,9 @@ func (n *nestedStatement) ensurePlan(
 	}
 	p := n.newPlan(v, want)
 	before := rn.Tx.Catalog.SchemaVersion()
-	c, err := n.build(ctx, statement, &p.Substitution, nil)
+	own := max(0, slices.IndexFunc(n.statements, func(s parser.Statement) bool { return s.AST == statement }))
+	p.source = &planning.Source{Text: n.source.SQL, Statement: n.statements[own]}
+	c, err := rn.build(ctx, &p.Substitution, planning.Request{Node: statement, Source: p.source})
 	if err != nil {
 		return nil, err
 	}
@@ -180,25 +186,41 @@ func (n *nestedStatement) ensurePlan(
 	return p, nil
 }
 
-// build plans the statement. values are the values of the variables for a custom plan, or nil.
-func (n *nestedStatement) build(
-	ctx context.Context, statement parser.Node, sub *bind.Substitution, values []types.Datum,
-) (*planning.Cached, error) {
-	rn := n.runner
+// build plans a statement with the variables of a routine.
+func (rn *Runner) build(ctx context.Context, sub *bind.Substitution, r planning.Request) (*planning.Cached, error) {
 	rn.Planner.Substitution = sub
 	defer func() { rn.Planner.Substitution = nil }()
-	own := max(0, slices.IndexFunc(n.statements, func(s parser.Statement) bool { return s.AST == statement }))
-	source := &planning.Source{Text: n.source.SQL, Statement: n.statements[own]}
-	return rn.Planner.Plan(ctx, &planning.Request{Node: statement, Source: source, Values: values})
+	return rn.Planner.Plan(ctx, &r)
 }
 
-// takeRun returns operators for the plan, with the current values of the variables as their parameters.
-func (p *nestedPlan) takeRun(ctx context.Context, rn *Runner, v bind.Variables) (e *planRun, err error) {
-	if last := len(p.idle) - 1; last >= 0 {
-		e, p.idle = p.idle[last], p.idle[:last]
+// takeRun returns the operators of the plan that suits the current values of the variables, which are their parameters.
+func (n *nestedStatement) takeRun(
+	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables,
+) (e *planRun, err error) {
+	rn := n.runner
+	p.values = slices.Grow(p.values[:0], len(p.References))[:len(p.References)]
+	defer clear(p.values)
+	p.readVariables(v, p.values)
+	chosen, err := rn.Planner.Choose(p.cached, p.source, p.values, func(f *plan.Findings) (*planning.Cached, error) {
+		sub := p.Substitution
+		sub.Variables = v
+		custom, err := rn.build(ctx, &sub, planning.Request{
+			Node: statement, Source: p.source, Values: p.values, Findings: f,
+		})
+		if len(sub.References) > len(p.References) {
+			return p.cached, err
+		}
+		return custom, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(p.idle, func(e *planRun) bool { return e.chosen == chosen }); i >= 0 {
+		e = p.idle[i]
+		p.idle = slices.Delete(p.idle, i, i+1)
 	} else {
-		e = &planRun{}
-		if e.executable, err = exec.Prepare(ctx, rn.Memory, p.cached.Plan); err != nil {
+		e = &planRun{chosen: chosen}
+		if e.executable, err = exec.Prepare(ctx, rn.Memory, chosen.Plan); err != nil {
 			return nil, err
 		}
 		e.env.Parameters = make([]types.Datum, len(p.References))
@@ -206,34 +228,20 @@ func (p *nestedPlan) takeRun(ctx context.Context, rn *Runner, v bind.Variables) 
 			e.row = make([]types.Datum, len(p.rowType.Fields))
 		}
 	}
-	p.readVariables(v, e.env.Parameters)
+	copy(e.env.Parameters, p.values)
 	return e, nil
 }
 
 // putRun keeps the operators of a finished execution, unless they hold on to much memory.
 func (p *nestedPlan) putRun(e *planRun) {
 	const maxBytes = 1 << 20
-	if len(p.idle) < maxIdleRuns && e.executable.Bytes()+statement.ParameterBytes(e.env.Parameters) <= maxBytes {
+	bytes := e.executable.Bytes() + statement.ParameterBytes(e.env.Parameters)
+	if e.chosen != p.cached {
+		bytes += e.chosen.Plan.Bytes
+	}
+	if bytes <= maxBytes {
 		clear(e.row)
 		e.env = exec.Env{Parameters: e.env.Parameters}
-		p.idle = append(p.idle, e)
+		p.idle = slices.Insert(p.idle[:min(len(p.idle), maxIdleRuns-1)], 0, e)
 	}
-}
-
-// customPlan returns the operators of a plan for the current values of the variables, or those of the generic plan if
-// that is good enough. See statement.Set.CustomPlan.
-func (n *nestedStatement) customPlan(
-	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables, e *planRun,
-) (*exec.Prepared, error) {
-	if !p.cached.WantsCustomPlan() || len(p.References) == 0 || p.cached.Plan.ReadsHistory {
-		return e.executable, nil
-	}
-	sub := p.Substitution
-	sub.Variables = v
-	custom, err := n.build(ctx, statement, &sub, e.env.Parameters)
-	if err != nil || !n.runner.Planner.DiffersFromGeneric(ctx, p.cached, custom) ||
-		len(sub.References) > len(p.References) {
-		return e.executable, err
-	}
-	return exec.Prepare(ctx, n.runner.Memory, custom.Plan)
 }

@@ -52,6 +52,8 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
+	// ForceCustomPlan and ForceGenericPlan are plan_cache_mode.
+	ForceCustomPlan, ForceGenericPlan bool
 	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceParallel if debug_parallel_query is on.
 	Distribute, ForceParallel bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
@@ -173,6 +175,9 @@ func installHooks() {
 		})
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
+	apply("plan_cache_mode", func(v *Values, value string) {
+		v.ForceCustomPlan, v.ForceGenericPlan = value == "force_custom_plan", value == "force_generic_plan"
+	})
 	apply("debug_discard_caches", func(v *Values, value string) { v.DiscardCaches = value != "0" })
 	apply("debug_print_plan", func(v *Values, value string) { v.PrintPlan = value == "on" })
 	byName["createrole_self_grant"].read = readSelfGrant

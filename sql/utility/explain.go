@@ -3,6 +3,7 @@ package utility
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -137,8 +138,9 @@ func (u *Runner) runExplain(
 	if err != nil {
 		return err
 	}
-	statement := n.Statement
+	statement, began := n.Statement, time.Now()
 	declared, source := p.Declared, &p.Source
+	var chosen *planning.Cached
 	if e, ok := statement.(*parser.Execute); ok {
 		q, arguments, err := u.Statements.BindExecute(ctx, e)
 		if err != nil {
@@ -146,6 +148,11 @@ func (u *Runner) runExplain(
 		}
 		source, statement, declared, parameters = &q.Source, q.Statement.AST, q.Parameters, arguments.Values
 		u.Planner.Substitution = nil // The variables of a routine are not visible to a prepared statement.
+		if !options.Generic {
+			if chosen, err = u.planOfExecute(ctx, q, parameters); err != nil {
+				return err
+			}
+		}
 	}
 	if c, ok := statement.(*parser.DeclareCursor); ok {
 		statement = c.Query
@@ -159,15 +166,15 @@ func (u *Runner) runExplain(
 	if !bind.IsPlanned(statement) {
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
-	began := time.Now()
-	var c *planning.Cached
-	explained := &parser.Explain{Statement: statement}
+	c, explained := chosen, &parser.Explain{Statement: statement}
 	if options.Generic {
 		parameters, u.Planner.Substitution = nil, nil
 		c, err = u.Planner.Plan(ctx, &planning.Request{Node: explained, Source: source, Types: declared})
 	} else {
 		options.Remains = u.remainingMembers(ctx, parameters)
-		c, err = u.Planner.PlanOnce(ctx, explained, source, declared, parameters)
+		if c == nil {
+			c, err = u.Planner.PlanToExplain(ctx, explained, source, declared, parameters)
+		}
 	}
 	if err != nil {
 		return err
@@ -182,7 +189,7 @@ func (u *Runner) runExplain(
 		return err
 	}
 	planning := u.Planner.BindContext(ctx, u.Tx.Catalog, p.Text, declared)
-	planning.Values, planning.Hints = parameters, c.Plan.Hints
+	planning.Values, planning.Hints, planning.Findings = parameters, c.Plan.Hints, c.Findings()
 	u.Planner.ReportHints(&c.Plan.Hinting)
 	var notice func(*pgerror.Error)
 	if !u.Tx.InRoutine() && u.Notices.Wants("NOTICE") {
@@ -216,6 +223,21 @@ func (u *Runner) runExplain(
 	columns := explainColumns(n)
 	out.SendColumns(columns)
 	return out.SendRows(columns, rows)
+}
+
+// planOfExecute returns the plan with which a prepared statement would run. It returns nil if that reads a hierarchy,
+// because it would then lack the plans of the members.
+func (u *Runner) planOfExecute(
+	ctx context.Context, p *statement.Prepared, values []types.Datum,
+) (*planning.Cached, error) {
+	if err := u.Statements.EnsurePlan(ctx, p); err != nil {
+		return nil, err
+	}
+	isParent := func(t *catalog.Table) bool { return t.Hierarchy != nil }
+	if slices.ContainsFunc(planning.EstimatedTables(p.Cached.Plan), isParent) {
+		return nil, nil
+	}
+	return u.Statements.ChoosePlan(ctx, p, values)
 }
 
 // remainingMembers returns the function for explain.Options.Remains. After an error, all members remain.

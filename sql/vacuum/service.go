@@ -58,14 +58,7 @@ func (v *Service) Add(changes []catalog.RowChanges) {
 	due, first := false, v.pending == nil
 	for i := range changes {
 		c := &changes[i]
-		known := v.pending[c.Table]
-		if known == nil {
-			known = &catalog.RowChanges{Table: c.Table}
-			if v.pending == nil {
-				v.pending = map[catalog.ID]*catalog.RowChanges{}
-			}
-			v.pending[c.Table] = known
-		}
+		known := v.pendingLocked(c.Table)
 		known.Add(c)
 		left := max(v.left[c.Table], minUrgentChanges)
 		// Flush early only if this one transaction changed more rows than the table has left before it is due for
@@ -78,6 +71,27 @@ func (v *Service) Add(changes []catalog.RowChanges) {
 	} else if first {
 		v.chore.RunWithin(flushInterval)
 	}
+}
+
+// Suspect reports tables in which a statement has met the given numbers of rows unexpectedly. Each is analyzed soon if
+// enough of its rows have changed to explain that.
+func (v *Service) Suspect(unexpected map[catalog.ID]int64) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for id, rows := range unexpected {
+		v.pendingLocked(id).Unexpected = max(1, rows)
+		v.chore.RunWithin(urgentFlushInterval)
+	}
+}
+
+func (v *Service) pendingLocked(id catalog.ID) *catalog.RowChanges {
+	if v.pending == nil {
+		v.pending = map[catalog.ID]*catalog.RowChanges{}
+	}
+	if v.pending[id] == nil {
+		v.pending[id] = &catalog.RowChanges{Table: id}
+	}
+	return v.pending[id]
 }
 
 // minUrgentChanges is the number of changed rows up to which a transaction never causes an early flush, however close

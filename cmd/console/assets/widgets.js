@@ -5,9 +5,10 @@ import {act, state} from './state.js';
 
 const tones = {
   good: ['live', 'healthy', 'succeeded', 'running', 'active', 'streaming', 'started', 'joined', 'reachable',
-    'upgraded', 'pinned'],
+    'upgraded', 'pinned', 'corrected'],
   warning: ['underreplicated', 'draining', 'decommissioning', 'paused', 'canceling', 'starting', 'stopping',
-    'idle in transaction', 'in transaction', 'waiting', 'copying', 'sick', 'job failing', 'unused', 'not valid'],
+    'idle in transaction', 'in transaction', 'waiting', 'copying', 'sick', 'job failing', 'unused', 'not valid',
+    'misestimated'],
   bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing', 'lost',
     'damaged', 'disk full', 'disk stalled', 'dead', 'job failed', 'regressed'],
 };

@@ -22,6 +22,9 @@ func (t *Table) Memory() int64 {
 	return headerBytes + t.Bytes
 }
 
+// Memory returns the estimated bytes of a column's statistics.
+func (c *Column) Memory() int64 { return headerBytes + valueBytes(c.Common, c.Bounds) }
+
 // valueBytes returns the estimated memory of some lists of values.
 func valueBytes(lists ...[]types.Datum) (bytes int64) {
 	for _, values := range lists {
@@ -35,7 +38,7 @@ func valueBytes(lists ...[]types.Datum) (bytes int64) {
 // measure returns the value of t.Bytes.
 func (t *Table) measure() (bytes int64) {
 	for _, c := range t.Columns {
-		bytes += headerBytes + valueBytes(c.Common, c.Bounds)
+		bytes += c.Memory()
 	}
 	for _, g := range t.Groups {
 		bytes += headerBytes + valueBytes(g.Common...)

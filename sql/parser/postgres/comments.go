@@ -3,6 +3,7 @@ package postgres
 import (
 	"iter"
 	"strings"
+	"unicode/utf8"
 )
 
 // comments yields the byte offsets at which the comments of a text begin and end.
@@ -29,6 +30,35 @@ func comments(text string) iter.Seq2[int, int] {
 			}
 		}
 	}
+}
+
+// MaskComments replaces each byte within the comments of a text by an underscore, so that texts which differ only in
+// something like a trace ID become equal. Hints stay as they are. The result has the same tokens at the same offsets.
+// masked is false if there was nothing to replace.
+func MaskComments(text string) (_ string, masked bool) {
+	hasComments := strings.Contains(text, "/*") || strings.Contains(text, "--")
+	if !hasComments || !utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0 {
+		return text, false
+	}
+	var result []byte
+	for begin, end := range comments(text) {
+		if comment := (scanner{text: text[begin:end]}); text[begin] == '/' {
+			if strings.HasPrefix(comment.text, "/*+") || !comment.comment() {
+				continue
+			}
+			end -= len("*/")
+		}
+		if result == nil {
+			result = []byte(text)
+		}
+		for i := begin + len("/*"); i < end; i++ {
+			result[i] = '_'
+		}
+	}
+	if result == nil {
+		return text, false
+	}
+	return string(result), true
 }
 
 // HintComments returns the contents of the comments of the form /*+ … */ in a statement.

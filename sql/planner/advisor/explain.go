@@ -38,14 +38,21 @@ func AddToExplain(
 	if len(list) == 0 {
 		return err
 	}
-	var statements []string
 	for _, r := range list {
-		statements = append(statements, r.Statement)
 		o.Recommendations = append(o.Recommendations, explain.Recommendation(r))
 	}
 	if !o.Recommend {
-		notice(pgerror.Newf(pgerror.SuccessfulCompletion, "index recommendation: %s", strings.Join(statements, " ")).
+		notice(pgerror.Newf(pgerror.SuccessfulCompletion, "index recommendation: %s", Statements(list)).
 			WithDetail("The estimated cost would fall from %.2f to %.2f.", Cost(p), list[len(list)-1].Cost))
 	}
 	return nil
+}
+
+// Statements returns the statements of some recommendations on one line.
+func Statements(list []Recommendation) string {
+	var statements []string
+	for _, r := range list {
+		statements = append(statements, r.Statement)
+	}
+	return strings.Join(statements, " ")
 }

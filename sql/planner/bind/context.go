@@ -68,8 +68,9 @@ type Context struct {
 	// Disabled are the plan methods, such as sequential scans, that the optimizer should avoid. It receives them as
 	// opt.Options.Disabled. The binder adds sequential scans for a FORCE INDEX hint.
 	Disabled plan.Methods
-	// Hints are passed on to the optimizer. They may be nil.
-	Hints *hint.Set
+	// Hints and Findings are passed on to the optimizer. They may be nil.
+	Hints    *hint.Set
+	Findings *plan.Findings
 	// DisabledRewrites are the rewrites that the binder and the optimizer must not apply.
 	DisabledRewrites plan.Rewrites
 	// Rechecks asks for a plan for READ COMMITTED. See plan.LockRows.

@@ -362,7 +362,7 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	}
 	spanCost := float64(max(1, len(p.spans)))
 	if !covers(scan, p.index) {
-		return o.fetchRows(scan, s, filter, fetched, spanCost, rows)
+		return o.withFoundCost(o.fetchRows(scan, s, filter, fetched, spanCost, rows))
 	}
 	s.Columns, s.Filter = scan.Columns, filter
 	width, method := 1.0, plan.IndexScans
@@ -385,7 +385,7 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	if r.fraction < 1 && rows*r.fraction >= 1 {
 		s.LimitHint = int64(rows * r.fraction)
 	}
-	return s
+	return o.withFoundCost(s)
 }
 
 // withoutUnneeded returns a scan without the columns that an index lacks and that only conditions other than filter
@@ -456,15 +456,15 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		if err != nil {
 			continue
 		}
-		id := o.NewColumn("unnest", x.Array.Type().Elem)
+		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(column.ID, x.Array)
 		elements := costed(
 			&plan.FunctionScan{
 				Sets: []plan.SetItem{
 					{Function: unnest, Arguments: []plan.Scalar{x.Array}, Columns: []plan.ColumnID{id}},
 				},
 			},
-			10, 0, 10)
-		distinct := costed(&plan.DistinctRows{Input: elements, On: []plan.ColumnID{id}}, 10, 0, 20)
+			length, 0, length)
+		distinct := costed(&plan.DistinctRows{Input: elements, On: []plan.ColumnID{id}}, length, 0, 2*length)
 		rest := *scan
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}

@@ -286,7 +286,8 @@ func (o *optimizer) addSearch(c *candidates, g *group, scan *plan.Scan) {
 		Search: search.Search, Origin: scan.Origin,
 	}
 	startup := o.searchPenalty() + startCost*float64(1+search.conditions)
-	c.add(costed(s, o.rowsOf(g), startup, startup+o.tableRows(scan.Table)*search.selectivity*lookupCost))
+	total := startup + o.tableRows(scan.Table)*search.selectivity*lookupCost
+	c.add(o.withFoundCost(costed(s, o.rowsOf(g), startup, total)))
 }
 
 // joinCanSearch reports whether a join's conditions let it search an inverted index of its right input for each left
@@ -360,7 +361,7 @@ func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *pl
 	}
 	// The search reads about as many rows as it takes to find enough that pass the filter.
 	tableRows := o.tableRows(scan.Table)
-	wanted := math.Min(limitOf(limit), scan.Rows)
+	wanted := math.Min(o.limitOf(limit, scan.Rows), scan.Rows)
 	cost := o.penalty(plan.IndexScans) + 10*startCost + 2*wanted*tableRows/math.Max(scan.Rows, 1)*lookupCost
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	for _, k := range o.invertedKeys(scan, scan.Filter) {

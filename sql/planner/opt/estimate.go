@@ -182,6 +182,9 @@ func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
 			}
 		}
 	}
+	for _, r := range restrictions {
+		o.assumeRestriction(r)
+	}
 	return selectivity * o.restrictionsSelectivity(restrictions) * o.equijoinSelectivity(pairs)
 }
 
@@ -205,7 +208,6 @@ func addRestriction(list []*restriction, r *restriction) []*restriction {
 // selectivities and then corrects for correlation. For example, city = … AND zip = … matches more rows than the product
 // suggests, because the two columns have far fewer combinations of values than independent columns would.
 func (o *optimizer) restrictionsSelectivity(list []*restriction) float64 {
-	o.noteParameterSensitivity(list)
 	selectivity, list := o.multiColumnSelectivity(list)
 	least := 1.0
 	listed := map[catalog.ID][]catalog.ColumnID{}
@@ -323,49 +325,6 @@ func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 		}
 	}
 	return true
-}
-
-// customPlanRows decides whether a generic plan is parameter-sensitive. If some parameter values could make its
-// conditions match more than this many rows, it is worth making custom plans for the actual values.
-const customPlanRows = 1000
-
-// noteParameterSensitivity marks a generic plan as parameter-sensitive if the restrictions may select few rows or many,
-// depending on the values of parameters.
-func (o *optimizer) noteParameterSensitivity(list []*restriction) {
-	if o.parameterSensitive || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
-		return
-	}
-	varies, most := false, math.Inf(1)
-	for _, r := range list {
-		known, t := o.columnStatistics(r.column, r.use()), o.logical.Tables[o.Metadata[r.column-1].Table]
-		if known == nil || t == nil {
-			continue
-		}
-		if math.IsInf(most, 1) {
-			most = o.tableRows(t)
-		}
-		switch {
-		case !r.hasParameter():
-			most *= o.columnSelectivity(r)
-		case r.listed:
-			selectivity := known.EqualUnknown()
-			if len(known.Shares) > 0 {
-				selectivity = known.Shares[0]
-			}
-			most *= math.Min(1, selectivity*float64(len(r.equal)))
-			varies = true
-		default:
-			varies = true
-		}
-	}
-	o.parameterSensitive = varies && most > customPlanRows
-}
-
-// hasParameter reports whether any value in the restriction depends on a parameter.
-func (r *restriction) hasParameter() bool {
-	bound := func(b *plan.Bound) bool { return hasParameter(b.Value) }
-	return slices.ContainsFunc(r.equal, hasParameter) || slices.ContainsFunc(r.low, bound) ||
-		slices.ContainsFunc(r.high, bound)
 }
 
 // dependence returns the factor by which a combination of values in the columns is more frequent than it would be if
@@ -545,6 +504,10 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 		return 0
 	case *plan.Subquery:
 		return 0.5
+	case *plan.AnyAll:
+		if selectivity, ok := o.arraySelectivity(x); ok {
+			return selectivity
+		}
 	}
 	if selectivity, ok := o.sampledSelectivity(c); ok {
 		return selectivity
@@ -557,7 +520,7 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	case *plan.AnyAll:
 		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.IsEquality() {
 			if known := o.columnStatistics(v.ID, countValues); known != nil {
-				return math.Min(0.5, 10*known.EqualUnknown())
+				return math.Min(0.5, assumedArrayLength*known.EqualUnknown())
 			}
 		}
 		return patternSelectivity

@@ -65,7 +65,7 @@ func (o *optimizer) estimateRows(g *group) float64 {
 		return o.distinctAmong(x.On, g.inputs[0], rows)
 	case *plan.Limit:
 		if x.Count != nil {
-			return math.Min(rows, limitOf(x))
+			return math.Min(rows, o.limitOf(x, rows))
 		}
 	case *plan.ProjectSet:
 		return rows * o.setRows(x.Sets)
@@ -90,7 +90,7 @@ func (o *optimizer) estimateRows(g *group) float64 {
 func (o *optimizer) leafRows(n plan.Node) float64 {
 	switch x := n.(type) {
 	case *plan.Scan:
-		return o.scanRows(x)
+		return o.withFoundRows(o.scanRows(x), x)
 	case *plan.VirtualScan:
 		return math.Max(1, virtualRows*o.selectivity(x.Filter))
 	case *plan.Values:

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -29,46 +30,138 @@ func (o *optimizer) predictedValue(s plan.Scalar) (*plan.Constant, bool) {
 	}) {
 		return nil, false
 	}
+	if hasParameter(s) {
+		d, ok := valueOf(s).evaluate(o.logical.Types, o.options.Values)
+		return &plan.Constant{Value: d, T: s.Type()}, ok
+	}
 	k, ok := o.predict(s).(*plan.Constant)
 	return k, ok
 }
 
 // predict is constant folding for estimates. It also evaluates expressions whose value may change before the plan runs,
-// such as now() and parameters with known values. It never runs a user's code, which must not see the values in the
-// statistics of a table that row security or a view hides from that user.
+// such as now(). It leaves parameters alone, because an estimate that uses their values must record an assumption.
 func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 	x := o.binder.Fold(plan.MapChildren(s, o.predict, func(n plan.Node) plan.Node { return n }))
+	isStable := false
 	switch e := x.(type) {
-	case *plan.Parameter:
-		if e.Index <= len(o.options.Values) {
-			return &plan.Constant{Value: o.options.Values[e.Index-1], T: e.T}
-		}
 	case *plan.Call:
-		f := e.Function
-		harmless := (f.IsOperator() && f.Routine == nil) || f.Meaning == types.Now || f.Has(types.ReadsOnlySettings)
-		if f.Volatility != 's' || !harmless || !plan.AllConstant(e.Arguments) {
-			return x
-		}
-		args := make([]types.Datum, len(e.Arguments))
-		for i, a := range e.Arguments {
-			args[i] = a.(*plan.Constant).Value
-			if args[i].Null {
-				return &plan.Constant{Value: types.DNull, T: f.Return}
-			}
-		}
-		if d, err := f.Call(o.logical.Types, args); err == nil {
-			return &plan.Constant{Value: d, T: f.Return}
-		}
+		isStable = e.Function.Volatility == 's' && plan.AllConstant(e.Arguments)
 	case *plan.Cast:
-		to := e.Cast.To
-		mayRunCode := to.HasDomain() || (to.OID >= types.OID(catalog.FirstUserID) && to.Category != 'E')
-		if k, ok := e.Input.(*plan.Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null && !mayRunCode {
-			if d, err := e.Cast.Eval(o.logical.Types, k.Value); err == nil {
-				return &plan.Constant{Value: d, T: to}
-			}
-		}
+		isStable = e.Cast.Volatility == 's' && plan.AllConstant([]plan.Scalar{e.Input})
+	}
+	if !isStable {
+		return x
+	}
+	if d, ok := valueOf(x).evaluate(o.logical.Types, nil); ok {
+		return &plan.Constant{Value: d, T: x.Type()}
 	}
 	return x
+}
+
+// valueFunc evaluates an expression for an estimate, given the values of the parameters. It returns false if the
+// evaluation fails or a parameter has no value. It is safe for concurrent use.
+type valueFunc func(*types.Context, []types.Datum) (types.Datum, bool)
+
+// evaluate calls f, which may be nil.
+func (f valueFunc) evaluate(c *types.Context, values []types.Datum) (types.Datum, bool) {
+	if f == nil {
+		return types.Datum{}, false
+	}
+	return f(c, values)
+}
+
+// valueOf returns the function that evaluates s, or nil if estimates cannot do that. It never runs a user's code, which
+// must not see the values in the statistics of a table that row security or a view hides from that user.
+func valueOf(s plan.Scalar) valueFunc {
+	switch e := s.(type) {
+	case *plan.Constant:
+		return func(*types.Context, []types.Datum) (types.Datum, bool) { return e.Value, true }
+	case *plan.Parameter:
+		return func(_ *types.Context, values []types.Datum) (types.Datum, bool) {
+			if e.Index > len(values) {
+				return types.Datum{}, false
+			}
+			return values[e.Index-1], true
+		}
+	case *plan.Cast:
+		return valueOfCast(e)
+	case *plan.Call:
+		return valueOfCall(e)
+	case *plan.Case:
+		if unconverted := beforeKeyConversion(e); unconverted != nil {
+			return valueOf(unconverted)
+		}
+	}
+	return nil
+}
+
+func valueOfCast(e *plan.Cast) valueFunc {
+	input, to := valueOf(e.Input), e.Cast.To
+	mayRunCode := to.HasDomain() || (to.OID >= types.OID(catalog.FirstUserID) && to.Category != 'E')
+	if input == nil || e.Cast.Relabel {
+		return input
+	}
+	if mayRunCode || e.Cast.Volatility == 'v' {
+		return nil
+	}
+	return func(c *types.Context, values []types.Datum) (types.Datum, bool) {
+		d, ok := input(c, values)
+		if !ok || d.Null {
+			return d, ok
+		}
+		d, err := e.Cast.Eval(withoutWarnings(c), d)
+		return d, err == nil
+	}
+}
+
+func valueOfCall(e *plan.Call) valueFunc {
+	f := e.Function
+	isHarmless := f.Volatility == 'i' ||
+		(f.Volatility == 's' && (f.IsOperator() || f.Meaning == types.Now || f.Has(types.ReadsOnlySettings)))
+	if !isHarmless || f.Routine != nil || f.Eval == nil || f.Kind != types.ScalarFunction {
+		return nil
+	}
+	operands := make([]valueFunc, len(e.Arguments))
+	for i, a := range e.Arguments {
+		operands[i] = valueOf(a)
+		if operands[i] == nil {
+			return nil
+		}
+	}
+	return func(c *types.Context, values []types.Datum) (_ types.Datum, ok bool) {
+		args := make([]types.Datum, len(operands))
+		for i, operand := range operands {
+			if args[i], ok = operand(c, values); !ok {
+				return types.Datum{}, false
+			}
+		}
+		d, err := f.Call(withoutWarnings(c), args)
+		return d, err == nil
+	}
+}
+
+// withoutWarnings returns a context in which a function fails instead of raising a warning.
+func withoutWarnings(c *types.Context) *types.Context {
+	if c.Warn == nil {
+		return c
+	}
+	quiet := *c
+	quiet.Warn = nil
+	return &quiet
+}
+
+// beforeKeyConversion returns the integer that convertToKeyType or adaptBound has wrapped in e, or nil.
+func beforeKeyConversion(e *plan.Case) plan.Scalar {
+	result := e.Else
+	if result == nil && len(e.Whens) == 1 {
+		result = e.Whens[0].Result
+	}
+	if cast, ok := result.(*plan.Cast); ok && cast.Implicit && plan.IsInteger(cast.Input.Type()) {
+		if plan.IsInteger(e.T) && cast.Input.Type().Size > e.T.Size {
+			return cast.Input
+		}
+	}
+	return nil
 }
 
 // sampledSelectivity estimates a condition on one column by evaluating it for the column's most common values and
@@ -96,8 +189,38 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	if known == nil || len(known.Common)+len(known.Bounds) == 0 {
 		return 0, false
 	}
+	if hasParameter(c) {
+		return o.sampleWithParameter(c, ids[0], known)
+	}
 	// The parts that do not depend on the column are evaluated only once.
-	meets := o.valueTest(o.predict(c), ids[0], known.Type)
+	return shareOfSample(known, o.valueTest(o.predict(c), ids[0], known.Type))
+}
+
+// sampleWithParameter is evaluateOnSample for a condition with parameters. It handles only an operator between the
+// column and a value, because the estimate must be repeated for other values without the optimizer.
+func (o *optimizer) sampleWithParameter(c plan.Scalar, id plan.ColumnID, known *statistics.Column) (float64, bool) {
+	call, column := operatorOnColumn(c)
+	if call == nil {
+		return 0, false
+	}
+	operand, guess := valueOf(call.Arguments[1-column]), o.callSelectivity(call)
+	if operand == nil {
+		return 0, false
+	}
+	share := func(c *types.Context, values []types.Datum) float64 {
+		if d, ok := operand(c, values); ok {
+			if share, ok := shareOfSample(known, operatorTest(c, call, column, d)); ok {
+				return share
+			}
+		}
+		return guess
+	}
+	o.assume(id, call, o.rowsOfColumn(id), guess, share)
+	return share(o.logical.Types, o.options.Values), o.hasValues()
+}
+
+// shareOfSample returns the share of rows whose values pass a test, or false if it fails for one.
+func shareOfSample(known *statistics.Column, meets func(types.Datum) (met, ok bool)) (float64, bool) {
 	selectivity, rest := 0.0, 1-known.NullShare
 	for i, v := range known.Common {
 		met, ok := meets(v)
@@ -131,17 +254,24 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 // valueTest returns a function that evaluates a condition for one value of its only column. Its result ok is false if
 // that is not possible during planning.
 func (o *optimizer) valueTest(c plan.Scalar, id plan.ColumnID, t *types.T) func(types.Datum) (met, ok bool) {
-	call, column := operatorOnColumn(c)
-	if call == nil {
-		return func(v types.Datum) (met, ok bool) {
-			k, ok := o.withValue(c, id, t, v).(*plan.Constant)
-			return ok && !k.Value.Null && k.Value.Bool(), ok
+	if call, column := operatorOnColumn(c); call != nil {
+		if k, ok := call.Arguments[1-column].(*plan.Constant); ok {
+			return operatorTest(o.logical.Types, call, column, k.Value)
 		}
 	}
-	// The operator is called directly, which is several times faster than folding a copy of the condition.
-	env := *o.logical.Types
+	return func(v types.Datum) (met, ok bool) {
+		k, ok := o.withValue(c, id, t, v).(*plan.Constant)
+		return ok && !k.Value.Null && k.Value.Bool(), ok
+	}
+}
+
+// operatorTest is valueTest for a result of operatorOnColumn, whose other operand is constant. It calls the operator
+// directly, which is several times faster than folding a copy of the condition.
+func operatorTest(
+	c *types.Context, call *plan.Call, column int, constant types.Datum,
+) func(types.Datum) (met, ok bool) {
+	env, args := *c, make([]types.Datum, 2)
 	env.Warn = func(*pgerror.Error) error { return nil }
-	constant, args := call.Arguments[1-column].(*plan.Constant).Value, make([]types.Datum, 2)
 	return func(v types.Datum) (met, ok bool) {
 		args[column], args[1-column] = v, constant
 		d, err := call.Function.Call(&env, args)
@@ -149,7 +279,7 @@ func (o *optimizer) valueTest(c plan.Scalar, id plan.ColumnID, t *types.T) func(
 	}
 }
 
-// operatorOnColumn returns c if it applies a built-in immutable operator to a column and a constant, and otherwise nil.
+// operatorOnColumn returns c if it applies a built-in immutable operator to a column and a value, and otherwise nil.
 // column is the position of the column among the arguments.
 func operatorOnColumn(c plan.Scalar) (_ *plan.Call, column int) {
 	call, ok := c.(*plan.Call)
@@ -164,7 +294,7 @@ func operatorOnColumn(c plan.Scalar) (_ *plan.Call, column int) {
 			argument = cast.Input
 		}
 		_, isColumn := argument.(*plan.Variable)
-		if _, isConstant := call.Arguments[1-column].(*plan.Constant); isColumn && isConstant {
+		if isColumn && plan.ColumnsOf(call.Arguments[1-column]).Empty() {
 			return call, column
 		}
 	}

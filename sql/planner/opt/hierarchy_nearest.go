@@ -34,7 +34,7 @@ func (o *optimizer) nearestAppend(n *plan.Append, distance plan.Scalar, limit *p
 	c.Nearest = &plan.NearestRows{Distance: distance, Count: limit.Count, Offset: limit.Offset}
 	c.Members, c.MemberIDs = nil, nil
 	_, members := o.candidateMembers(n)
-	o.costAppend(&c, math.Min(n.Rows, members*limitOf(limit)))
+	o.costAppend(&c, math.Min(n.Rows, members*o.limitOf(limit, n.Rows)))
 	if !o.prefers(&c, n) {
 		return n
 	}

@@ -87,7 +87,7 @@ func (o *optimizer) lookupBy(
 	for i, key := range j.Equal {
 		j.Equal[i] = guardedKey(key, rest, outer)
 	}
-	return o.finishLookup(j, scan, cheapestFirst(rest), rows)
+	return o.withFoundCost(o.finishLookup(j, scan, cheapestFirst(rest), rows))
 }
 
 // finishLookup sets the columns, the remaining conditions and the cost of a lookup join. If the index is not covering,

@@ -32,7 +32,7 @@ func (o *optimizer) joinNearestFirst(g *group, whole plan.Node, limitOver func(p
 	o.joiningNearest = true
 	defer func() { o.joiningNearest = false }()
 	rowsPerResult := max(1, o.rowsOf(o.groupOf(scan))/max(1, o.rowsOf(g.inputs[0])))
-	count := min(nearestMargin*limitOf(limit)*rowsPerResult+spareNearestRows, math.MaxInt32)
+	count := min(nearestMargin*o.limitOf(limit, o.rowsOf(g.inputs[0]))*rowsPerResult+spareNearestRows, math.MaxInt32)
 	nearest := o.firstByDistance(scan, distance, int64(count))
 	if !searchesNearest(o.best(o.groupOf(nearest), allRowsAnyOrder)) {
 		return whole

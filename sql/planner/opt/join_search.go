@@ -90,7 +90,7 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 	p.on, p.rest = cheapestFirst(p.on), cheapestFirst(p.rest)
 	if to == nil {
 		to = &group{rows: o.joinRows(p.kind, o.counted(left), o.counted(right), p.on), output: left.columns().Clone()}
-		to.rows = g.correctRows(o, a|b, to.rows)
+		to.rows = g.correctRows(o, a|b, o.withFoundRows(to.rows, left, right))
 		if p.kind != plan.Semi && p.kind != plan.Anti {
 			to.output.Union(right.columns())
 		}

@@ -144,7 +144,7 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 		left, right, kind = right, left, plan.Left
 	}
 	var on, above []plan.Scalar
-	for _, c := range x.On {
+	for _, c := range o.specializeJoin(x) {
 		switch {
 		case !plan.HasSubquery(c):
 			on = append(on, o.expandColumnList(c))

@@ -34,9 +34,11 @@ type Options struct {
 	Disabled plan.Methods
 	// Hints take precedence over costs and over Disabled. They may be nil.
 	Hints *hint.Set
-	// Values are the expected values of the parameters, if they are known. The plan is correct for all other values
-	// too, unless plan.Plan.Specialized is set.
+	// Values are the expected values of the parameters, if they are known. plan.Plan.Assumptions says
+	// for which others the plan may be used.
 	Values []types.Datum
+	// Findings correct the estimates. They may be nil.
+	Findings *plan.Findings
 }
 
 // Optimize sets the Root of logical.Plan to the cheapest plan that it finds for a bound statement. It returns the error
@@ -73,7 +75,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	o.describePlan(logical.Plan)
 	logical.Plan.Root = o.postponeFetches(logical.Plan.Root)
 	o.verify("postpone", logical.Plan.Root)
-	logical.Plan.ParameterSensitive = o.parameterSensitive
+	o.finishAssumptions()
 	return nil
 }
 
@@ -106,8 +108,9 @@ type optimizer struct {
 	cteRows map[*plan.CTE]float64
 	// hierarchySizes caches the results of hierarchySize.
 	hierarchySizes map[catalog.ID]float64
-	// parameterSensitive is set if a custom plan may be much better than this one; see plan.Plan.ParameterSensitive.
-	parameterSensitive bool
+	// assumed holds the estimates that depend on parameters, and ofOneRow the columns of the scans that find one row.
+	assumed  []assumedRows
+	ofOneRow plan.ColumnSet
 	// replanning is the current nesting depth of addParameterizedJoin, which maxReplanning limits.
 	replanning int
 	// joiningNearest is set while joinNearestFirst plans a join again, which it must not do recursively.

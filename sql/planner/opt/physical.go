@@ -415,18 +415,11 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 	return costed(&plan.Aggregate{Input: limit, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 
-// limitOf returns the number of rows that a Limit reads, or a guess if that is unknown.
-func limitOf(x *plan.Limit) float64 {
-	if n, known := plan.ConstantLimit(x); known {
-		return float64(n)
-	}
-	return 100
-}
-
 func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	need := allRowsAnyOrder
 	if x.Count != nil {
-		need.fraction = fractionOf(limitOf(x), o.rowsOf(g.inputs[0]))
+		rows := o.rowsOf(g.inputs[0])
+		need.fraction = fractionOf(o.limitOf(x, rows), rows)
 	}
 	in := o.best(g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)

@@ -46,6 +46,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)
+			c.Filter = o.specializeScan(&c)
 			return plan.WithFilter(&c, above)
 		}
 		return plan.WithFilter(x, above)

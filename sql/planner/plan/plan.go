@@ -43,11 +43,8 @@ type Plan struct {
 	// run statements of its own, and any of them can write, whatever ReadOnly says. CallsVolatileRoutines is true if
 	// one of the functions is VOLATILE, so that it sees the rows that the statement has written so far.
 	CallsRoutines, CallsVolatileRoutines bool
-	// ParameterSensitive is true if a custom plan for particular parameter values may be much better than this generic
-	// plan. See opt.Options.Values.
-	ParameterSensitive bool
-	// Specialized is true for a custom plan that is correct only for the parameter values for which it was made.
-	Specialized bool
+	// Assumptions say for which values of the parameters the plan may be used.
+	Assumptions Assumptions
 	// ReadsHistory is true if times were evaluated while the plan was built, so that it serves only one execution.
 	// AwaitsValues is true if they depend on parameters without values. The plan then only describes the statement.
 	ReadsHistory, AwaitsValues bool

@@ -22,8 +22,8 @@ type cacheEntry[V any] struct {
 const (
 	maxCacheEntries = 4096
 	maxCacheBytes   = 32 << 20
-	// maxCacheEntryBytes keeps a few large entries from displacing all others.
-	maxCacheEntryBytes = maxCacheBytes / 16
+	// MaxEntryBytes is the size of the largest entry. It keeps a few large entries from displacing all others.
+	MaxEntryBytes = maxCacheBytes / 16
 )
 
 // Get returns the value of a key, or the zero value.
@@ -38,7 +38,7 @@ func (c *Cache[K, V]) Get(key K) (value V) {
 
 // Put stores a value, unless it is too large. bytes is the size of the value and its key.
 func (c *Cache[K, V]) Put(key K, value V, bytes int64) {
-	if bytes > maxCacheEntryBytes {
+	if bytes > MaxEntryBytes {
 		return
 	}
 	c.mu.Lock()

@@ -14,7 +14,7 @@ func TestReplaceAndForget(t *testing.T) {
 	if got := c.Get("a"); got != 0 || c.bytes != 0 {
 		t.Errorf("got the value %d with %d bytes, want an empty cache", got, c.bytes)
 	}
-	c.Put("large", 3, maxCacheEntryBytes+1)
+	c.Put("large", 3, MaxEntryBytes+1)
 	if c.Get("large") != 0 {
 		t.Error("the cache has stored an entry that is too large")
 	}
@@ -22,7 +22,7 @@ func TestReplaceAndForget(t *testing.T) {
 
 // TestBounds uses each entry, so that the eviction cannot spare all those that were used.
 func TestBounds(t *testing.T) {
-	for _, size := range []int64{1, maxCacheEntryBytes} {
+	for _, size := range []int64{1, MaxEntryBytes} {
 		var c Cache[int, int]
 		for key := 1; key <= 2*maxCacheEntries; key++ {
 			c.Put(key, key, size)

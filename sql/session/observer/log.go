@@ -42,7 +42,7 @@ func (o *Observer) logDuration(elapsed time.Duration, err error) {
 
 func (o *Observer) logAttributes() []any {
 	text := o.statement.Statement.Text
-	if o.statement.IsParameterized() { // The statement has the literals of an earlier query.
+	if o.statement.IsParameterized() { // In a replay, the statement has the literals of a later query.
 		text = o.Statements.Query
 	}
 	// Cairn's own routines take keys as positional arguments, which no word announces.

@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/planhistory"
+	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/statement"
 	"github.com/cairndb/cairn/sql/session/transaction"
@@ -86,6 +87,16 @@ func (o *Observer) CloseCall(c *Call) {
 
 // Measuring reports whether a measurement is in progress.
 func (o *Observer) Measuring() bool { return o.statement != nil }
+
+// UsePlan records the plan of the observed statement.
+func (o *Observer) UsePlan(c *planning.Cached) {
+	o.Plan, o.execution.Corrects, o.execution.Advice = c.Plan, c.Corrects(), c.Advice
+}
+
+// NoteMisestimated records that a plan has read far more than estimated, if it is that of the observed statement.
+func (o *Observer) NoteMisestimated(p *plan.Plan) {
+	o.execution.Misestimated = o.execution.Misestimated || o.Plan == p
+}
 
 // CountRetry records a restart of the transaction.
 func (o *Observer) CountRetry() {

@@ -52,10 +52,19 @@ type usage struct {
 	// Pin and PinProblem are those of the latest querystats.Execution.
 	Pin        int64  `json:",omitempty"`
 	PinProblem string `json:",omitempty"`
+	// Misestimated counts the executions that read far more than estimated. Corrects and Advice are those of the latest
+	// querystats.Execution that had any.
+	Misestimated int64  `json:",omitempty"`
+	Corrects     int64  `json:",omitempty"`
+	Advice       string `json:",omitempty"`
 }
 
 func usageOf(x *querystats.Execution) usage {
 	u := usage{First: x.Began.UnixMicro(), Last: x.Began.UnixMicro(), Pin: x.Pin, PinProblem: x.PinProblem}
+	u.Corrects, u.Advice = x.Corrects, x.Advice
+	if x.Misestimated && x.Outcome != querystats.Auxiliary {
+		u.Misestimated = 1
+	}
 	switch x.Outcome {
 	case querystats.Succeeded:
 		u.Calls, u.Rows, u.Time = 1, x.Rows, querystats.Milliseconds(x.Duration)
@@ -72,6 +81,8 @@ func usageOf(x *querystats.Execution) usage {
 func (u *usage) add(o *usage) {
 	u.totals.add(o.totals)
 	u.Timing.add(o.Timing)
+	u.Misestimated += o.Misestimated
+	u.Corrects, u.Advice = cmp.Or(o.Corrects, u.Corrects), cmp.Or(o.Advice, u.Advice)
 	if u.First == 0 || (o.First != 0 && o.First < u.First) {
 		u.First = o.First
 	}

@@ -22,7 +22,7 @@ func init() {
 	feature.View{Name: "plan_history", Public: true, Rows: withReader((*reader).planRows),
 		Columns: `database text, username text, queryid int8, query text, planid int8, plan text, hints text,
 		first_executed timestamptz, last_executed timestamptz, calls int8, mean_exec_time float8, regressed bool,
-		pinned bool, errors int8`}.Register()
+		pinned bool, errors int8, misestimated int8, corrects int8, index_advice text`}.Register()
 	feature.View{Name: "statement_history", Public: true, Rows: withReader((*reader).periodRows),
 		Columns: `database text, username text, queryid int8, planid int8, period_start timestamptz, calls int8,
 		total_exec_time float8, rows int8, errors int8`}.Register()
@@ -164,7 +164,8 @@ func (r *reader) emitPlans(ctx context.Context, list []entry, emit feature.Emit)
 		pinned := pin != nil && (pin.PlanID == e.ID || (pin.At == e.Pin && e.PinProblem == ""))
 		err = emit(text(database.Name), text(r.roles[e.key.User]), types.Int(e.key.Query), text(d.Query),
 			types.Int(e.ID), text(d.Plan), text(d.Hints), timeOrNull(e.First), timeOrNull(e.Last), types.Int(e.Calls),
-			mean, types.Bool(e.Regressed), types.Bool(pinned), types.Int(e.Errors))
+			mean, types.Bool(e.Regressed), types.Bool(pinned), types.Int(e.Errors), types.Int(e.Misestimated),
+			systemtable.IDOrNull(e.Corrects), text(e.Advice))
 	}
 	return err
 }

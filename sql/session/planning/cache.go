@@ -2,7 +2,6 @@ package planning
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -13,7 +12,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
-	"github.com/cairndb/cairn/sql/planner/explain"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/cache"
 	"github.com/cairndb/cairn/sql/session/dialect"
@@ -27,7 +25,11 @@ const MaxCachedText = parser.SmallText
 // Cache holds the plans and the stored expressions that the sessions of a node share. It is safe for concurrent use.
 type Cache struct {
 	plans       cache.Cache[planKey, *Cached]
+	custom      cache.Cache[*Cached, *customPlans] // by generic plan
 	expressions cache.Cache[string, parser.Expression]
+	// correctors has an entry for each plan that has been misestimated. correctorsCreated counts them.
+	correctors        cache.Cache[correctorKey, *corrector]
+	correctorsCreated atomic.Uint64
 }
 
 // planKey is the key of the node's plan cache.
@@ -58,8 +60,13 @@ type Cached struct {
 	// in Plan.Settings had.
 	Names    scope.Binding
 	settings []string
-	// sameAsGeneric counts the consecutive custom plans that were identical to this generic plan.
-	sameAsGeneric atomic.Int32
+	// findings is set for a corrected plan, and Advice then has the statements that create indexes to improve it.
+	findings *plan.Findings
+	Advice   string
+	// corrector judges the executions of the plan, and may be nil. correctorsSeen is Cache.correctorsCreated as of the
+	// last search for it.
+	corrector      atomic.Pointer[corrector]
+	correctorsSeen atomic.Uint64
 	// statisticsEpoch is the latest Manager.StatisticsEpoch at which the statistics of tables were known to be
 	// unchanged.
 	statisticsEpoch atomic.Uint64
@@ -67,8 +74,6 @@ type Cached struct {
 	// before the statement ended. Later executions then remove clock uncertainty first instead of relying on a retry.
 	// See attempt.Protect.
 	Streams atomic.Bool
-	// NeedsLiterals is set for an auto-parameterized plan if planning with the actual literals may give a better one.
-	NeedsLiterals bool
 }
 
 // NewCachedPlan records the session state on which a new plan depends.
@@ -162,36 +167,6 @@ func (pl *Planner) GenericPlan(
 		pl.Cache.plans.Put(key, c, c.Plan.Bytes+int64(len(source.Text)+len(key.names.SearchPath)+len(key.types)))
 	}
 	return c, nil
-}
-
-// genericPlanThreshold is the number of consecutive custom plans that must equal the generic plan before custom
-// planning stops.
-const genericPlanThreshold = 5
-
-// WantsCustomPlan reports whether planning for the values of the parameters may still give a better plan than c.
-func (c *Cached) WantsCustomPlan() bool {
-	return c.Plan.ParameterSensitive && c.sameAsGeneric.Load() < genericPlanThreshold
-}
-
-// DiffersFromGeneric compares a custom plan with the generic one, and records the outcome for WantsCustomPlan.
-func (pl *Planner) DiffersFromGeneric(ctx context.Context, generic, custom *Cached) bool {
-	if !custom.Plan.Specialized && pl.samePlan(ctx, generic.Plan, custom.Plan) {
-		generic.sameAsGeneric.Add(1)
-		return false
-	}
-	generic.sameAsGeneric.Store(0)
-	return true
-}
-
-// samePlan reports whether two plans have the same EXPLAIN output. Plans that are too large to print count as
-// different.
-func (pl *Planner) samePlan(ctx context.Context, a, b *plan.Plan) bool {
-	first, err := explain.Print(ctx, pl.Types.Budget, a, explain.Options{}, nil)
-	if err != nil {
-		return false
-	}
-	second, err := explain.Print(ctx, pl.Types.Budget, b, explain.Options{}, nil)
-	return err == nil && slices.Equal(first, second)
 }
 
 func typesKey(list []*types.T) string {

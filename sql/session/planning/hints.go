@@ -30,10 +30,7 @@ func (pl *Planner) pinOf(p *Source) catalog.Pin {
 	if p.Statement.Text == "" || database == nil || len(database.Pins) == 0 {
 		return catalog.Pin{}
 	}
-	if n, ok := p.Statement.AST.(*parser.Explain); ok {
-		text := postgres.Explained(p.Statement.Text, len(n.Options) > 0)
-		p = &Source{Statement: parser.Statement{AST: n.Statement, Text: text}, Syntax: p.Syntax}
-	}
+	p = p.explained()
 	n := p.Normalize(0)
 	pin := database.Pin(n.ID())
 	if pin == nil && p.Syntax.IsPostgres() {

@@ -2,7 +2,8 @@
 // that the plans need, and keeps the node's plan cache.
 //
 // Sessions share a Cached plan. Before each use, Planner.IsValid compares it with the session's schema, names, settings
-// and statistics, and Cached.Lock takes its locks. A plan that uses uncommitted definitions is never shared.
+// and statistics, and Cached.Lock takes its locks. Planner.Choose then decides whether it suits the values of the
+// parameters. A plan that uses uncommitted definitions is never shared.
 package planning
 
 import (
@@ -27,6 +28,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/vacuum"
 )
 
 // Planner plans statements with the schema, rights and settings of a session, and decides whether it may use a
@@ -35,6 +37,7 @@ type Planner struct {
 	Cache      *Cache
 	Manager    *catalog.Manager
 	RowChanges *rowfeed.Source
+	Vacuum     *vacuum.Service
 	Memory     *limit.Memory
 	Types      *types.Context
 	Notices    *client.Notices
@@ -64,6 +67,8 @@ type Request struct {
 	Types []*types.T
 	// Values holds the values of the parameters for a custom plan, and is nil for a generic plan.
 	Values []types.Datum
+	// Findings is set for a corrected plan.
+	Findings *plan.Findings
 	// Open lists the literals to be auto-parameterized, and Literals is as in bind.Context. Both may be nil.
 	Open     map[*parser.Constant]int
 	Literals map[plan.Literal]types.Datum
@@ -106,6 +111,13 @@ func (pl *Planner) BindContext(
 		LockView:  pl.viewLocker(ctx, resolver),
 		Sponsored: pl.Scope.Sponsor() != "", Seal: pl.Scope.Seal, RestrictedKinds: pl.Settings.Current.RestrictedKinds,
 	}
+}
+
+// bindRequest is BindContext for a request.
+func (pl *Planner) bindRequest(ctx context.Context, r catalog.Resolver, request *Request) *bind.Context {
+	c := pl.BindContext(ctx, r, request.Source.Text, request.Types)
+	c.AutoParameters, c.Values, c.Literals, c.Findings = request.Open, request.Values, request.Literals, request.Findings
+	return c
 }
 
 // PlanOnce plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter
@@ -158,11 +170,10 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	var pin catalog.Pin
 	guarded := false
 	built, r, uses, err := pl.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
-		planning := pl.BindContext(ctx, r, source.Text, request.Types)
+		planning := pl.bindRequest(ctx, r, request)
 		pin = pl.pinOf(source)
 		planning.Hints = pl.hintsFor(source, pin)
-		planning.AutoParameters, planning.Values, planning.Cursor = request.Open, request.Values, cursor
-		planning.PlanMembers, planning.Literals = planMembers, request.Literals
+		planning.Cursor, planning.PlanMembers = cursor, planMembers
 		planning.GuardsHistory = func() { guarded = !pl.Tx.AsOf.IsEmpty() }
 		footprint = pl.Tx.Catalog.Record(func() {
 			if statement, ok := n.(*parser.CallProcedure); ok {
@@ -183,12 +194,12 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	c := pl.NewCachedPlan(built)
 	c.lockedRelations, c.Uses, c.Call, c.footprint = r.lockedRelations, uses, call, footprint
 	c.statisticsEpoch.Store(analyzed)
-	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
-	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
-	hasComputedColumns := func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 }
-	searchesByLiterals := len(request.Open) > 0 && built.Tag != plan.TagInsert
-	c.NeedsLiterals = built.DependsOnLiterals ||
-		(searchesByLiterals && slices.ContainsFunc(r.Tables, hasComputedColumns))
+	c.findings = request.Findings
+	if c.findings != nil && call == nil && !planMembers {
+		if c.Advice, err = pl.advise(ctx, n, request, built); err != nil {
+			return nil, err
+		}
+	}
 	if r.uncommitted || pin != pl.pinOf(source) { // The epoch may be later than the pin.
 		copied := *built
 		copied.Epoch = 0

@@ -21,6 +21,16 @@ type Source struct {
 // Planned reports whether the statement goes through the planner, as opposed to being a utility statement.
 func (p *Source) Planned() bool { return bind.IsPlanned(p.Statement.AST) }
 
+// explained returns the statement within an EXPLAIN, and otherwise p.
+func (p *Source) explained() *Source {
+	n, ok := p.Statement.AST.(*parser.Explain)
+	if !ok {
+		return p
+	}
+	text := postgres.Explained(p.Statement.Text, len(n.Options) > 0)
+	return &Source{Statement: parser.Statement{AST: n.Statement, Text: text}, Syntax: p.Syntax}
+}
+
 // secretWords suggest that the strings of a statement include a password, a key or a URL with credentials.
 var secretWords = []string{"passw", "passphrase", "identified", "secret", "credential", "crypt", "hmac", "://"}
 

@@ -128,7 +128,7 @@ func (ps *Set) OpenCursor(
 	case noScroll:
 		portal.cursor.keep = keepNone
 	}
-	portal.executable, portal.env.View = executable, view
+	portal.chosen, portal.executable, portal.env.View = c, executable, view
 	if err = ps.runExecutable(ctx, portal); err == nil {
 		portal.env.Resolver, err = ps.Tx.Catalog.Freeze(ctx)
 	}

@@ -40,9 +40,10 @@ type Portal struct {
 	Formats    []int16
 	Columns    []plan.ResultColumn
 
+	// chosen is the plan of a started portal, and executable has its operators.
+	chosen     *planning.Cached
 	executable *exec.Prepared
-	// shared is true if executable is the one cached in the prepared statement, which stays busy until this portal
-	// stops.
+	// shared is true if executable must be returned to the prepared statement.
 	shared bool
 	// Release, if set, returns executable to the nested statement that has lent it.
 	Release func()
@@ -200,6 +201,9 @@ func (ps *Set) charge(p *Portal) error {
 func (ps *Set) stop(p *Portal) error {
 	var err error
 	if p.query != nil {
+		if p.shared && ps.Planner.Review(p.chosen, &p.Prepared.Source, p.Parameters, p.query) {
+			ps.Observer.NoteMisestimated(p.chosen.Plan)
+		}
 		err = p.query.Close()
 		p.query = nil
 	}

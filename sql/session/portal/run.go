@@ -31,19 +31,18 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 		return err
 	}
 	p.Columns = p.Prepared.Columns
-	custom, err := ps.Statements.CustomPlan(ctx, p.Prepared, p.Parameters)
-	if err != nil {
+	if p.chosen, err = ps.Statements.ChoosePlan(ctx, p.Prepared, p.Parameters); err != nil {
 		return err
 	}
-	if custom != nil {
+	if p.chosen == p.Prepared.Cached {
+		p.Prepared.GenericRuns++
+	} else {
 		p.Prepared.CustomRuns++
-		p.executable = custom
-		return ps.runExecutable(ctx, p)
 	}
-	p.Prepared.GenericRuns++
-	if p.executable, p.shared, err = ps.Statements.TakeOperators(ctx, p.Prepared); err != nil {
+	if p.executable, err = ps.Statements.TakeOperators(ctx, p.Prepared, p.chosen); err != nil {
 		return err
 	}
+	p.shared = true
 	return ps.runExecutable(ctx, p)
 }
 
@@ -55,7 +54,7 @@ func (ps *Set) runExecutable(ctx context.Context, p *Portal) error {
 			return err
 		}
 		ps.Tx.Statements++
-		ps.Observer.Plan = p.executable.Plan()
+		ps.Observer.UsePlan(p.chosen)
 		ps.Dialect.BeforeRun(p.Prepared.Cached.Plan)
 	}
 	p.command = client.CommandTag{Name: planning.TagNames[p.Prepared.Cached.Plan.Tag], Counted: true}

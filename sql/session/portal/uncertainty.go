@@ -10,7 +10,7 @@ import (
 // guardAgainstUncertainty ensures that clock uncertainty cannot fail the statement in a portal that is about to start,
 // in the way that attempt.Protect chooses.
 func (ps *Set) guardAgainstUncertainty(ctx context.Context, p *Portal) error {
-	c := p.Prepared.Cached
+	c := p.chosen
 	q := attempt.Query{
 		ReadCommitted: ps.Tx.Rechecks(), ReadOnlyTransaction: ps.Tx.ReadOnly, Alone: ps.Tx.AutoCommits(),
 		Retried: ps.Tx.Retried, Irreversible: ps.Tx.Irreversible.Load() > 0,
@@ -22,8 +22,7 @@ func (ps *Set) guardAgainstUncertainty(ctx context.Context, p *Portal) error {
 	if q.Alone && !q.Writes {
 		q.Large, q.Streams = c.Plan.Root.Estimated().Rows > attempt.MaxOptimisticRows, c.Streams.Load()
 	}
-	// A custom plan may have another shape than the cached one.
-	if q.ReadCommitted && c.ScansOnce && p.executable.Plan() == c.Plan {
+	if q.ReadCommitted && c.ScansOnce {
 		q.ScansOnce = p.env.OfClient && ps.Tx.KV.CanTakeSnapshot() && !ps.Tx.KV.HasNoUncertainty()
 	}
 	protection := attempt.Protect(q)
@@ -62,6 +61,6 @@ func (p *Portal) ReleaseOutput() error {
 	if !p.optimistic {
 		return nil
 	}
-	p.Prepared.Cached.Streams.Store(true)
+	p.chosen.Streams.Store(true)
 	return attempt.ErrEarlyOutput
 }

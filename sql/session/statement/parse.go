@@ -3,11 +3,13 @@ package statement
 import (
 	"context"
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/session/cache"
 	"github.com/cairndb/cairn/sql/session/dialect"
@@ -25,6 +27,9 @@ import (
 //
 // A literal is either open or fixed. An open literal becomes a parameter, so the plan is valid for all its values. A
 // literal on which binding or planning may depend is fixed, which means that it is part of the cache key.
+//
+// Comments often hold a trace ID that differs for each query. The caches therefore see a text whose comments are masked,
+// which also keeps one session's comments from the others. A statement then gets its own text back.
 
 // Cache holds the syntax trees of a node, keyed by query string or by fingerprint.
 type Cache struct {
@@ -160,10 +165,47 @@ type cachedQuery struct {
 // already have plans and operators. A query is cached in the session once the node has seen its key twice. It returns
 // the errors of Parse.
 func (ss *Set) SimpleStatements(text string) ([]*Prepared, error) {
-	if len(text) > planning.MaxCachedText || ss.Settings.Current.DiscardCaches {
-		list, err := ss.Parse(text)
-		return ss.newPrepared(text, list, nil), err
+	if len(text) <= planning.MaxCachedText && !ss.Settings.Current.DiscardCaches {
+		shared, masked := maskComments(ss.Dialect.Syntax(), text)
+		list, err := ss.cachedStatements(shared)
+		keepsComments := func(p *Prepared) bool { return mayKeepComments(p.Statement) }
+		if !masked || (err == nil && !slices.ContainsFunc(list, keepsComments)) {
+			for _, p := range list {
+				p.setText(text, masked)
+			}
+			return list, err
+		}
 	}
+	list, err := ss.Parse(text)
+	return ss.newPrepared(text, list, nil), err
+}
+
+// maskComments is postgres.MaskComments for a text that can be cached. In other dialects a comment may be code.
+func maskComments(d dialect.Syntax, text string) (_ string, masked bool) {
+	if !d.IsPostgres() || len(text) > planning.MaxCachedText {
+		return text, false
+	}
+	return postgres.MaskComments(text)
+}
+
+// mayKeepComments reports whether a statement may store a part of its text, as a definition does.
+func mayKeepComments(s parser.Statement) bool {
+	_, isControl := s.AST.(*parser.Transaction)
+	return s.AST != nil && !isControl && !bind.IsPlanned(s.AST)
+}
+
+// setText gives a statement from a cache the comments and the literals of the query string text.
+func (p *Prepared) setText(text string, masked bool) {
+	switch {
+	case p.template != nil: // Its offsets are those of an earlier query, and it is the only statement.
+		p.Statement.Text = strings.Trim(text, "; \t\r\n")
+	case masked:
+		p.Text, p.Statement.Text = text, text[p.Statement.Offset:][:len(p.Statement.Text)]
+	}
+}
+
+// cachedStatements is SimpleStatements for a text that can be cached as it is.
+func (ss *Set) cachedStatements(text string) ([]*Prepared, error) {
 	l := &ss.Literals
 	ss.Scan(text)
 	if list, ok := ss.findSimple(text, l); ok {
@@ -189,23 +231,37 @@ func (ss *Set) newPrepared(text string, statements []parser.Statement, e *statem
 			continue
 		}
 		p := &Prepared{Source: planning.Source{Text: text, Statement: st, Syntax: ss.Dialect.Syntax()}}
+		p.cacheText = st.Text
 		if e != nil && e.parameterized != nil {
-			p.template = e
+			p.template, p.cacheText = e, e.key
 		}
 		list = append(list, p)
 	}
 	return list
 }
 
-// ParseCached parses a query string in the given syntax, or takes its statements from the node's cache. It returns
-// error 42601 for bad syntax, and 53200 if there is no memory for the syntax trees.
-func (ss *Set) ParseCached(d dialect.Syntax, text string) ([]parser.Statement, error) {
-	return ss.Cache.parse(d.KeyPrefix(), text,
-		func(text string) ([]parser.Statement, error) { return ss.parseIn(d, text) })
+// ParsePrepared sets the Statement of p from its Text and Syntax, for a Parse message. It returns error 42601 for bad
+// syntax or several statements, and 53200 if there is no memory for the syntax tree.
+func (ss *Set) ParsePrepared(p *Prepared) error {
+	parse := func(text string) ([]parser.Statement, error) { return ss.parseIn(p.Syntax, text) }
+	shared, masked := maskComments(p.Syntax, p.Text)
+	list, err := ss.Cache.parse(p.Syntax.KeyPrefix(), shared, parse)
+	if masked && (err != nil || slices.ContainsFunc(list, mayKeepComments)) {
+		list, err = parse(p.Text)
+	}
+	switch {
+	case err != nil || len(list) == 0:
+		return err
+	case len(list) > 1:
+		return pgerror.New(pgerror.Syntax, "cannot insert multiple commands into a prepared statement")
+	}
+	p.Statement, p.cacheText = list[0], list[0].Text
+	p.setText(p.Text, masked)
+	return nil
 }
 
-// ParseNested is ParseCached for SQL that the client has not sent, which has PostgreSQL's dialect whatever the
-// session's is. The caller must account for the syntax trees.
+// ParseNested parses SQL that the client has not sent, or takes its statements from the node's cache. It has
+// PostgreSQL's dialect whatever the session's is. The caller must account for the syntax trees.
 func (ss *Set) ParseNested(ctx context.Context, text string) ([]parser.Statement, error) {
 	return ss.Cache.parse(dialect.Syntax{}.KeyPrefix(), text, func(text string) ([]parser.Statement, error) {
 		return postgres.Grammar.ParseWithin(ctx, ss.Memory, text)

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -30,7 +31,7 @@ func (ss *Set) EnsurePlan(ctx context.Context, p *Prepared) error {
 		}
 	}
 	request := p.request(nil)
-	c, err := ss.Planner.GenericPlan(ctx, &request, p.cacheText(), p.Declared)
+	c, err := ss.Planner.GenericPlan(ctx, &request, cmp.Or(p.cacheText, p.Statement.Text), p.Declared)
 	if err != nil {
 		return err
 	}
@@ -51,23 +52,19 @@ func (p *Prepared) request(values []types.Datum) planning.Request {
 	return r
 }
 
-// CustomPlan plans a statement for the values of its parameters and returns the operators. It returns nil if the
-// generic plan is good enough. It returns the errors of planning, and 0A000 if a historical query had other columns at
-// its time.
-func (ss *Set) CustomPlan(ctx context.Context, p *Prepared, values []types.Datum) (*exec.Prepared, error) {
-	c := p.Cached
-	if !c.WantsCustomPlan() && !c.Plan.AwaitsValues {
-		return nil, nil
-	}
-	custom, err := ss.Planner.Plan(ctx, new(p.request(values)))
-	if err != nil || (!c.Plan.ReadsHistory && !ss.Planner.DiffersFromGeneric(ctx, c, custom)) {
-		return nil, err
-	}
-	if c.Plan.ReadsHistory && !SameColumns(c.ResultColumns(), custom.ResultColumns()) {
+// ChoosePlan returns the plan that a statement with a valid generic plan uses for the values of its parameters. It
+// returns the errors of planning, and 0A000 if a historical query had other columns at its time.
+func (ss *Set) ChoosePlan(ctx context.Context, p *Prepared, values []types.Datum) (*planning.Cached, error) {
+	chosen, err := ss.Planner.Choose(p.Cached, &p.Source, values, func(f *plan.Findings) (*planning.Cached, error) {
+		request := p.request(values)
+		request.Findings = f
+		return ss.Planner.Plan(ctx, &request)
+	})
+	if err == nil && chosen.Plan.ReadsHistory && !SameColumns(p.Cached.ResultColumns(), chosen.ResultColumns()) {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "the query had other result columns at that time").
 			WithHint("Name the columns, or write the time as a constant.")
 	}
-	return exec.Prepare(ctx, ss.Memory, custom.Plan)
+	return chosen, err
 }
 
 // SameColumns reports whether two results have the same names and types.
@@ -108,7 +105,7 @@ func (ss *Set) PlanExecution(
 	if p.template == nil || (err != nil && !isStatementError(err)) {
 		return p, values, err
 	}
-	if err == nil && !p.Cached.NeedsLiterals {
+	if err == nil && !p.Cached.Plan.DependsOnLiterals {
 		var unsuitable error
 		values, unsuitable = ss.readLiterals(p, values[:0])
 		if unsuitable == nil && ss.checkConstants(ctx, p.Cached, values) == nil {

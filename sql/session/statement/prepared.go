@@ -50,31 +50,35 @@ type Prepared struct {
 	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
 	// parameters take their values from the literals of the running query.
 	template *statementEntry
+	// cacheText identifies the statement in the plan cache, in place of its text. It may be empty.
+	cacheText string
 
-	Cached     *planning.Cached
-	discarded  bool           // DISCARD PLANS has run since Cached was set
-	executable *exec.Prepared // the operators of Cached
-	busy       bool           // a portal is using executable
+	// Cached is the generic plan. discarded is set if DISCARD PLANS has run since Cached was set.
+	Cached    *planning.Cached
+	discarded bool
+	// idle holds the operators of the plans that have run last, latest first. running counts those that portals use.
+	idle    []idleOperators
+	running int
 
 	// kept is set while Set holds the statement, either by name or in its cache of simple queries.
 	//
 	// The other fields are for memory accounting. treeBytes is the size of a prepared statement without its plan, and
-	// is 0 for a statement of a simple query. Bytes is the amount charged to the session's account. idleBytes is the
-	// statement's share of Set.idleBytes.
-	kept                        bool
-	treeBytes, Bytes, idleBytes int64
+	// is 0 for a statement of a simple query. Bytes is the amount charged to the session's account.
+	kept             bool
+	treeBytes, Bytes int64
 }
+
+// idleOperators are those of a finished execution. bytes is their share of Set.idleBytes.
+type idleOperators struct {
+	*exec.Prepared
+	bytes int64
+}
+
+// maxIdlePlans is the number of plans for which a statement keeps operators.
+const maxIdlePlans = 4
 
 // statementBytes estimates the size of a prepared statement, without its strings and its syntax tree.
 const statementBytes = 512
-
-// cacheText returns the text by which the plan cache identifies the statement.
-func (p *Prepared) cacheText() string {
-	if p.template != nil {
-		return p.template.key
-	}
-	return p.Statement.Text
-}
 
 // SourceBytes returns the size of a statement's syntax tree, of its parameter types and of the query string that it
 // keeps alive.
@@ -102,7 +106,7 @@ func (p *Prepared) RetainedBytes() int64 {
 // their plans must not accumulate.
 func (p *Prepared) ForgetPlan() {
 	if !p.kept {
-		p.Cached, p.executable = nil, nil
+		p.Cached = nil
 	}
 }
 
@@ -174,11 +178,8 @@ func (ss *Set) Remove(name string) {
 	if ss.bound != p {
 		ss.Account.Release(&p.Bytes)
 	}
-	ss.idleBytes -= p.idleBytes
-	p.kept, p.treeBytes, p.idleBytes = false, 0, 0
-	if !p.busy {
-		p.executable = nil // The replay log may keep the statement alive.
-	}
+	p.kept, p.treeBytes = false, 0
+	ss.dropIdle(p, 0) // The replay log may keep the statement alive.
 }
 
 // removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.
@@ -202,8 +203,7 @@ func (ss *Set) SetPlan(p *Prepared, c *planning.Cached) error {
 	}
 	p.Parameters, p.Columns, p.Described = c.Plan.Parameters, columns, true
 	if p.Cached == nil || p.Cached.Plan != c.Plan {
-		p.executable = nil
-		p.busy = false
+		ss.dropIdle(p, 0)
 	}
 	p.Cached, p.discarded = c, false
 	return nil
@@ -221,18 +221,15 @@ func (ss *Set) charge(p *Prepared, c *planning.Cached) error {
 	return ss.Account.Resize(&p.Bytes, bytes)
 }
 
-// noteIdle updates idleBytes after an execution of p has finished, because its operators stay cached for the next
-// execution. The size includes the parameter values of the finished execution, which the operators still refer to.
-func (ss *Set) noteIdle(p *Prepared, parameters []types.Datum) {
-	if !p.kept {
+// dropIdle drops the idle operators of p, except those of the latest keep plans.
+func (ss *Set) dropIdle(p *Prepared, keep int) {
+	if len(p.idle) <= keep {
 		return
 	}
-	bytes := p.executable.Bytes() + ParameterBytes(parameters)
-	if p.treeBytes == 0 { // The statement belongs to a cached simple query, whose plan is not charged elsewhere.
-		bytes += p.executable.Plan().Bytes
+	for _, operators := range p.idle[keep:] {
+		ss.idleBytes -= operators.bytes
 	}
-	ss.idleBytes += bytes - p.idleBytes
-	p.idleBytes = bytes
+	p.idle = slices.Delete(p.idle, keep, len(p.idle))
 }
 
 // maxIdleBytes limits the plans and operators that a session caches for later executions.
@@ -247,10 +244,7 @@ func (ss *Set) trimIdle(caches *limit.Account) {
 	caches.Release(&ss.idleCharged)
 	clear(ss.simple)
 	for _, p := range ss.byName {
-		p.idleBytes = 0
-		if !p.busy {
-			p.executable = nil
-		}
+		ss.dropIdle(p, 0)
 	}
 	ss.idleBytes = 0
 }
@@ -258,9 +252,7 @@ func (ss *Set) trimIdle(caches *limit.Account) {
 // DiscardPlans implements DISCARD PLANS.
 func (ss *Set) DiscardPlans() {
 	for _, p := range ss.byName {
-		if !p.busy {
-			p.executable = nil
-		}
+		ss.dropIdle(p, 0)
 		// A portal may be running the statement, if DISCARD comes from a function, so its plan is only marked as stale.
 		p.discarded = true
 	}
@@ -275,7 +267,7 @@ func (ss *Set) findSimple(text string, l *postgres.Literals) ([]*Prepared, bool)
 		ss.key = appendFixed(append(ss.key[:0], l.Fingerprint...), text, l, known.fixed)
 		known, ok = ss.simple[string(ss.key)]
 	}
-	return known.list, ok && !slices.ContainsFunc(known.list, func(p *Prepared) bool { return p.busy })
+	return known.list, ok && !slices.ContainsFunc(known.list, func(p *Prepared) bool { return p.running > 0 })
 }
 
 // addSimple caches the statements of a simple query, whose entry in the statement cache is e.
@@ -348,28 +340,32 @@ func (ss *Set) DiscardAll() {
 	clear(ss.simple)
 }
 
-// TakeOperators returns operators for the generic plan of p. If shared is set, they are those that p caches, and the
-// caller must call ReturnOperators when it has stopped them. It returns the errors of exec.Prepare.
-func (ss *Set) TakeOperators(ctx context.Context, p *Prepared) (_ *exec.Prepared, shared bool, err error) {
-	if p.busy {
-		own, err := exec.Prepare(ctx, ss.Memory, p.Cached.Plan)
-		return own, false, err
+// TakeOperators returns operators for a plan of p. The caller must call ReturnOperators when it has stopped them. It
+// returns the errors of exec.Prepare.
+func (ss *Set) TakeOperators(ctx context.Context, p *Prepared, c *planning.Cached) (_ *exec.Prepared, err error) {
+	var operators *exec.Prepared
+	if i := slices.IndexFunc(p.idle, func(o idleOperators) bool { return o.Plan() == c.Plan }); i >= 0 {
+		operators, ss.idleBytes = p.idle[i].Prepared, ss.idleBytes-p.idle[i].bytes
+		p.idle = slices.Delete(p.idle, i, i+1)
+	} else if operators, err = exec.Prepare(ctx, ss.Memory, c.Plan); err != nil {
+		return nil, err
 	}
-	if p.executable == nil {
-		if p.executable, err = exec.Prepare(ctx, ss.Memory, p.Cached.Plan); err != nil {
-			return nil, false, err
-		}
-	}
-	p.busy = true
-	return p.executable, true, nil
+	p.running++
+	return operators, nil
 }
 
-// ReturnOperators ends the use of shared operators, which have run with the given parameter values.
+// ReturnOperators keeps operators for another execution. They still refer to the given values of the parameters.
 func (ss *Set) ReturnOperators(p *Prepared, operators *exec.Prepared, parameters []types.Datum) {
-	if p.executable == operators {
-		p.busy = false
-		ss.noteIdle(p, parameters)
+	p.running--
+	if !p.kept {
+		return
 	}
+	bytes := operators.Bytes() + ParameterBytes(parameters)
+	if p.treeBytes == 0 || operators.Plan() != p.Cached.Plan { // Otherwise Prepared.Bytes includes the plan.
+		bytes += operators.Plan().Bytes
+	}
+	ss.dropIdle(p, maxIdlePlans-1)
+	p.idle, ss.idleBytes = slices.Insert(p.idle, 0, idleOperators{operators, bytes}), ss.idleBytes+bytes
 }
 
 // BindUnnamed keeps p charged while the unnamed portal uses it, even if it is removed meanwhile. A named portal is

@@ -41,7 +41,8 @@ function planList(plans) {
     .sort((a, b) => Date.parse(b.last_executed) - Date.parse(a.last_executed));
   return table([
     ['Plan', (p) => [swatch(styleOf(p.planid).color), h('b', styleOf(p.planid).label),
-      [p === latestFirst[0] && 'latest', p.regressed && 'regressed', p.pinned && 'pinned'].map((t) => [' ', badge(t)]),
+      [p === latestFirst[0] && 'latest', p.regressed && 'regressed', p.pinned && 'pinned',
+        p.misestimated > 0 && 'misestimated', p.corrects && 'corrected'].map((t) => [' ', badge(t)]),
       h('div.muted', p.planid)], 'wide'],
     ['First used', (p) => format.moment(p.first_executed), 'number'],
     ['Last used', (p) => format.moment(p.last_executed), 'number'],
@@ -51,7 +52,10 @@ function planList(plans) {
       `Use ${styleOf(p.planid).label} for every role in the database ${database}?`, {database, plan: p.planid})],
   ], latestFirst, {
     whenEmpty: 'No plan has been recorded for this statement.',
-    details: (p) => [h('pre.plan', p.plan), p.hints && h('pre.muted', `Hints: ${p.hints}`)],
+    details: (p) => [h('pre.plan', p.plan), p.hints && h('pre.muted', `Hints: ${p.hints}`),
+      p.misestimated > 0 && h('p', `Executions that read far more than estimated: ${format.number(p.misestimated)}.`),
+      p.corrects && h('p', `This plan has replaced ${styleOf(p.corrects).label}, which read far more than estimated.`),
+      p.index_advice && h('pre', `-- Recommended:\n${p.index_advice}`)],
   });
 }
 

@@ -1,0 +1,273 @@
+package sql_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
+)
+
+// ways are the ways to send a query that has the parameter $1 and returns one number. Each prepares the query under a
+// name, and returns the function that runs it for a value.
+var ways = map[string]func(t *testing.T, c *pgx.Conn, name, query, kind string) func(value string) string{
+	"literal": func(t *testing.T, c *pgx.Conn, _, query, _ string) func(string) string {
+		return func(value string) string { return sqltest.Rows(t, c, withLiteral(query, value)) }
+	},
+	"execute": func(t *testing.T, c *pgx.Conn, name, query, kind string) func(string) string {
+		sqltest.Script(t, c, fmt.Sprintf("PREPARE %s (%s) AS %s -> PREPARE", name, kind, query))
+		return func(value string) string { return sqltest.Rows(t, c, withLiteral("EXECUTE "+name+" ($1)", value)) }
+	},
+	"unnamed": func(t *testing.T, c *pgx.Conn, _, query, kind string) func(string) string {
+		return func(value string) string {
+			parameters := [][]byte{[]byte(value)}
+			if value == "NULL" {
+				parameters[0] = nil
+			}
+			text := strings.ReplaceAll(query, "$1", "$1::"+kind)
+			r := c.PgConn().ExecParams(t.Context(), text, parameters, nil, nil, nil).Read()
+			if r.Err != nil {
+				t.Fatal(r.Err)
+			}
+			return string(r.Rows[0][0])
+		}
+	},
+	"routine": func(t *testing.T, c *pgx.Conn, name, query, kind string) func(string) string {
+		sqltest.Script(t, c, fmt.Sprintf("CREATE FUNCTION %s(%s) RETURNS int LANGUAGE plpgsql AS "+
+			"$$ BEGIN RETURN (%s); END $$ -> CREATE FUNCTION", name, kind, query))
+		return func(value string) string { return sqltest.Rows(t, c, withLiteral("SELECT "+name+"($1)", value)) }
+	},
+}
+
+func withLiteral(query, value string) string {
+	if _, err := strconv.Atoi(value); err != nil && value != "NULL" {
+		value = "'" + value + "'"
+	}
+	return strings.ReplaceAll(query, "$1", value)
+}
+
+// entriesRead returns the number of rows and index entries that the node reads during a call.
+func entriesRead(t *testing.T, c *pgx.Conn, run func()) int {
+	count := func() int {
+		n, err := strconv.Atoi(sqltest.Rows(t, c, `SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) +
+			(SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+	before := count()
+	run()
+	return count() - before
+}
+
+// The first execution for another value must already be good, so a correction cannot hide a bad choice.
+func TestCachedPlansSuitTheirValues(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	c, uncached := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, uncached, "SET debug_discard_caches = 1")
+	sqltest.Run(t, c, `
+		CREATE TABLE ticket (id int PRIMARY KEY, tenant int, state text, opened int, mail text, note text)
+			WITH (autovacuum_enabled = off);
+		INSERT INTO ticket SELECT i, CASE WHEN i % 2 = 0 THEN 1 ELSE i END,
+			CASE WHEN i % 300 = 0 THEN 'open' ELSE 'closed' END, i, 'm' || i FROM generate_series(1, 3000) i;
+		CREATE INDEX ON ticket (tenant); CREATE INDEX ON ticket (opened); CREATE INDEX ON ticket (mail);
+		CREATE INDEX ON ticket (id) WHERE state = 'open'; CREATE INDEX ON ticket ((opened % 500));
+		ANALYZE ticket`)
+	const firstTen = " ORDER BY opened LIMIT 10"
+	cases := []struct{ clauses, kind, a, b string }{
+		{"WHERE tenant = $1" + firstTen, "int", "1", "2999"},
+		{"WHERE tenant = $1" + firstTen, "bigint", "1", "2999"},
+		{"WHERE tenant IN (3, $1)" + firstTen, "int", "1", "2999"},
+		{"WHERE tenant = ANY ($1)" + firstTen, "int[]", "{1,3}", "{2997,2999}"},
+		{"WHERE tenant = $1 OR tenant = 3" + firstTen, "int", "1", "2999"},
+		{"WHERE tenant > $1" + firstTen, "int", "0", "2990"},
+		{"WHERE tenant > $1 - 5" + firstTen, "int", "0", "2995"},
+		{"WHERE id > 2500 ORDER BY opened DESC LIMIT $1", "int", "1", "2000"},
+		{"WHERE state = $1", "text", "open", "closed"},
+		{"WHERE opened % $1 = 7", "int", "500", "499"},
+		{"WHERE mail LIKE $1", "text", "m299%", "%299"},
+		{"WHERE $1 IS NULL OR tenant = $1", "int", "NULL", "2999"},
+		{"WHERE tenant = coalesce($1, tenant)" + firstTen, "int", "1", "2999"},
+	}
+	number := 0
+	for way, prepare := range ways {
+		for _, one := range cases {
+			for _, values := range [][2]string{{one.a, one.b}, {one.b, one.a}} {
+				number++
+				name := fmt.Sprint("q", number)
+				query := fmt.Sprintf("SELECT sum(id) + count(note) AS %s FROM (SELECT * FROM ticket %s) s", name,
+					one.clauses)
+				run := prepare(t, c, name, query, one.kind)
+				for range 8 {
+					run(values[0])
+				}
+				var got, want string
+				read := entriesRead(t, c, func() { got = run(values[1]) })
+				least := entriesRead(t, c, func() { want = sqltest.Rows(t, uncached, withLiteral(query, values[1])) })
+				if got != want || read > 2*least+20 {
+					t.Errorf("%s: %s for %s after %s returns %s after %d entries, want %s after %d", way, one.clauses,
+						values[1], values[0], got, read, want, least)
+				}
+			}
+		}
+	}
+}
+
+func TestPlanCacheMode(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, queue int, note text); CREATE INDEX ON job (queue);
+		INSERT INTO job SELECT i, CASE WHEN i > 200 THEN 0 ELSE i END FROM generate_series(1, 900) i; ANALYZE job;
+		PREPARE p (int) AS SELECT count(note) FROM job WHERE queue = $1`)
+	for _, one := range []struct{ mode, value, scan, counts string }{
+		{"auto", "1", "Index Scan", "1,0"}, {"auto", "0", "Seq Scan", "1,1"},
+		{"force_generic_plan", "0", "Index Scan", "2,1"}, {"force_custom_plan", "1", "Index Scan", "2,2"},
+	} {
+		sqltest.Run(t, c, "SET plan_cache_mode = "+one.mode)
+		shown := sqltest.Explain(t, c, "EXECUTE p ("+one.value+")")
+		read := entriesRead(t, c, func() { sqltest.Rows(t, c, "EXECUTE p ("+one.value+")") })
+		counts := sqltest.Rows(t, c, "SELECT generic_plans, custom_plans FROM pg_prepared_statements WHERE name = 'p'")
+		if !strings.Contains(shown, one.scan) || (read == 900) != (one.scan == "Seq Scan") || counts != one.counts {
+			t.Errorf("%+v: read %d entries, counts %s, plan:\n%s", one, read, counts, shown)
+		}
+	}
+}
+
+// Parsing and planning take several times the allocations of a lookup whose plan is cached.
+func TestCommentsAndIndexesDoNotDisableTheCaches(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE plain (id int PRIMARY KEY, mail text, state text);
+		CREATE TABLE indexed (LIKE plain INCLUDING ALL);
+		CREATE INDEX ON indexed (lower(mail)); CREATE INDEX ON indexed (mail) WHERE state = 'open'`)
+	allocations := func(run func(i int)) float64 {
+		i := 100
+		return testing.AllocsPerRun(200, func() { i++; run(i) })
+	}
+	simple := func(format string) float64 {
+		return allocations(func(i int) { sqltest.Rows(t, c, fmt.Sprintf(format, i)) })
+	}
+	limit := 1.5 * simple("SELECT mail FROM plain WHERE id = %d")
+	for _, format := range []string{
+		"SELECT mail FROM indexed WHERE id = %d",
+		"SELECT mail FROM indexed WHERE mail = '%d' AND state = 'open'",
+		"SELECT mail FROM plain WHERE id = %[1]d /* trace %[1]d */",
+		"-- trace %[1]d\nSELECT mail FROM plain WHERE id = %[1]d",
+	} {
+		if got := simple(format); got > limit {
+			t.Errorf("%q takes %.0f allocations, want at most %.0f", format, got, limit)
+		}
+	}
+	unnamed := func(comment func(int) int) float64 {
+		return allocations(func(i int) {
+			text := fmt.Sprintf("/* trace %d */ SELECT mail FROM plain WHERE id = $1", comment(i))
+			r := c.PgConn().ExecParams(t.Context(), text, [][]byte{[]byte("1")}, nil, nil, nil).Read()
+			if r.Err != nil {
+				t.Fatal(r.Err)
+			}
+		})
+	}
+	if same, got := unnamed(func(int) int { return 100 }), unnamed(func(i int) int { return i }); got > 1.5*same {
+		t.Errorf("a Parse with a new comment takes %.0f allocations instead of %.0f", got, same)
+	}
+}
+
+func TestStatementsKeepTheirOwnComments(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	c, other := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, c, "CREATE TABLE t (k int); CREATE ROLE other; GRANT ALL ON t TO other")
+	sqltest.Run(t, other, "SET ROLE other")
+	for range 3 {
+		sqltest.Run(t, c, "SELECT /* mine */ FROM t WHERE k = 1")
+		sqltest.Run(t, c, "SELECT 1 /* /* ab */ */")
+		sqltest.Run(t, c, "PREPARE p AS SELECT /* mine */ 1; DEALLOCATE p")
+	}
+	sqltest.Script(t, other, `
+		SELECT /* ours */ FROM t WHERE k = 2 -> SELECT 0
+		SELECT 1 /* /* ab /* */ -> 42601
+		PREPARE p AS SELECT /* ours */ 1 -> PREPARE
+		SELECT statement FROM pg_prepared_statements -> (PREPARE p AS SELECT /* ours */ 1)
+		SELECT '/* a */', $$-- b$$ -> (/* a */,-- b)`)
+	sqltest.Script(t, c, `SELECT query FROM cairn.statements WHERE username = 'other' AND query ~ 'FROM t' `+
+		`-> (SELECT /* ours */ FROM t WHERE k = $1)`)
+}
+
+// outdated has statistics that take a common kind for a rare one.
+const outdated = `
+	CREATE TABLE item (id int PRIMARY KEY, kind int, owner int, note text) WITH (autovacuum_enabled = off);
+	INSERT INTO item SELECT i, i % 1000, i % 400 FROM generate_series(1, 4000) i;
+	CREATE INDEX ON item (kind); CREATE INDEX ON item (owner); ANALYZE item;
+	INSERT INTO item SELECT i, 5, i % 400 FROM generate_series(4001, 7000) i`
+
+const ofOwner = "SELECT count(note) + count(*) FROM item WHERE kind = 5 AND owner = $1"
+
+func TestMisestimatedPlanIsReplaced(t *testing.T) {
+	for way, prepare := range ways {
+		for _, owners := range []string{"1 1 1 1 1 1 1 1", "1 2 3 4 5 6 7 8"} {
+			t.Run(way, func(t *testing.T) {
+				c := sqlscript.StartNode(t).Connect(t, "")
+				sqltest.Run(t, c, outdated)
+				run := prepare(t, c, "q", ofOwner, "int")
+				var reads []int
+				for owner := range strings.FieldsSeq(owners) {
+					reads = append(reads, entriesRead(t, c, func() { run(owner) }))
+				}
+				for i, n := range reads {
+					if (i == 0 && n < 3000) || (i >= 3 && n > 100) {
+						t.Fatalf("the executions for the owners %s read %v entries", owners, reads)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestCorrectionIsShownAndYieldsToAPin(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, outdated)
+	query := withLiteral(ofOwner, "1")
+	for range 4 {
+		sqltest.Rows(t, c, query)
+	}
+	if shown := sqltest.Explain(t, c, query); !strings.Contains(shown, "item_owner_idx") {
+		t.Errorf("EXPLAIN does not show the corrected plan:\n%s", shown)
+	}
+	const history = "FROM cairn.plan_history WHERE query LIKE 'SELECT count(note)%'"
+	sqltest.Script(t, c, `
+		SELECT calls, misestimated, corrects = lag(planid) OVER (ORDER BY first_executed) `+history+` -> (1,1,;3,0,t)
+		SELECT count(cairn.pin_plan(queryid, planid)) `+history+` AND misestimated > 0 -> (1)`)
+	for range 4 {
+		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) }); read < 3000 {
+			t.Fatalf("the pinned plan was replaced by one that reads %d entries", read)
+		}
+	}
+}
+
+func TestMisestimatedPlanGetsIndexAdvice(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, outdated+"; DROP INDEX item_owner_idx")
+	for range 2 {
+		sqltest.Rows(t, c, withLiteral(ofOwner, "1"))
+	}
+	advice := sqltest.Rows(t, c, "SELECT max(index_advice) FROM cairn.plan_history")
+	if !strings.HasPrefix(advice, "CREATE INDEX ON public.item (") || !strings.Contains(advice, "owner") {
+		t.Errorf("the advice is %q", advice)
+	}
+}
+
+// The table grows by less than would make it due for an analysis.
+func TestMisestimatedPlanLeadsToAnAnalysis(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE item (id int PRIMARY KEY, kind int, note text); CREATE INDEX ON item (kind);
+		INSERT INTO item SELECT i, i % 5000 FROM generate_series(1, 10000) i; ANALYZE item`)
+	sqltest.Run(t, c, "INSERT INTO item SELECT i, 5 FROM generate_series(10001, 10900) i")
+	sqltest.Rows(t, c, "SELECT count(note) FROM item WHERE kind = 5")
+	wait.Until(t, "the statistics have the new common value", func() bool {
+		return sqltest.Rows(t, c, "SELECT (most_common_freqs[1] > 0.05)::text FROM pg_stats "+
+			"WHERE tablename = 'item' AND attname = 'kind'") == "true"
+	})
+}

@@ -1,0 +1,46 @@
+package plan
+
+import (
+	"maps"
+
+	"github.com/cairndb/cairn/sql/catalog"
+)
+
+// Observed holds what a node has done in one execution. Rows is its output in all Loops, and Pairs is the number of
+// rows and index entries that it has read itself.
+type Observed struct {
+	Node               Node
+	Rows, Loops, Pairs int64
+}
+
+// RelationSet has bit n set for the RelationID n. It omits those above 63.
+type RelationSet uint64
+
+// AccessKey identifies a way to read a relation, in any plan of one statement.
+type AccessKey struct {
+	Relation RelationID
+	// Index is 0 for a search of inverted indexes. Whole is set if all of the index is read.
+	Index catalog.IndexID
+	Whole bool
+	// Outer has the relations whose rows are looked up, for a lookup join.
+	Outer RelationSet
+}
+
+// Findings are what executions have shown a statement's estimates to miss. The optimizer makes a corrected plan from
+// them. They are immutable.
+type Findings struct {
+	// Rows has the number of rows that a scan or a join has yielded at least.
+	Rows map[RelationSet]float64
+	// Costs has the cost of the accesses that made up most of an execution's reads.
+	Costs map[AccessKey]float64
+}
+
+// With returns the findings of f and other. Those of other take precedence.
+func (f *Findings) With(other *Findings) *Findings {
+	both := &Findings{Rows: map[RelationSet]float64{}, Costs: map[AccessKey]float64{}}
+	for _, one := range []*Findings{f, other} {
+		maps.Copy(both.Rows, one.Rows)
+		maps.Copy(both.Costs, one.Costs)
+	}
+	return both
+}

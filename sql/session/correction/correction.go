@@ -1,0 +1,130 @@
+// Package correction decides when a statement whose plan reads far more than estimated tries another plan, and which
+// one it keeps. It does no I/O, and knows plans only by the findings from which they were made.
+//
+//	misestimated execution ─→ findings ─→ corrected plan ─→ further findings, at most maxAttempts times
+//	                                            └─→ the plan that has read least stays
+//
+// A plan may be bad for only a few values of the parameters, and its replacement far worse for the others. So a
+// correction first applies only to the values that have shown the need for it.
+package correction
+
+import (
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+)
+
+const (
+	// maxAttempts is the number of corrected plans that one trial runs.
+	maxAttempts = 3
+	// minGain is how many times less a plan must read to replace the best one so far.
+	minGain = 2
+	// maxTrials is the number of sets of values whose trials are remembered.
+	maxTrials = 8
+	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
+	// minBadRatio times as many as it has suited since the first.
+	minBadValues, minBadRatio = 3, 3
+)
+
+// Corrector holds the trials for one plan of one statement. The zero value has none. It is safe for concurrent use.
+type Corrector struct {
+	mu sync.Mutex // guards the fields below
+	// good counts the executions of the original plan that went as estimated, and bad the trials that others began.
+	good, bad int
+	// trials are those for particular values, latest first. general is that for all other values, or nil.
+	trials  []*trial
+	general *trial
+}
+
+// trial is a search for a better plan. Nil findings stand for the original plan.
+type trial struct {
+	values uint64
+	// current runs next. best has read the fewest pairs, bestPairs.
+	current, best *plan.Findings
+	bestPairs     int64
+	attempts      int
+	settled       bool
+}
+
+// Execution describes an execution that has ended.
+type Execution struct {
+	// Values is a hash of the statement's constants and parameters.
+	Values uint64
+	// Used is what Findings returned for it. Found is nil unless it was misestimated.
+	Used, Found *plan.Findings
+	// Pairs is the number of rows and index entries that it has read. Failed is set if it ended in an error, such as a
+	// timeout, and might otherwise have read any number.
+	Pairs  int64
+	Failed bool
+}
+
+// Findings returns those with which to plan an execution, or nil if it uses the original plan.
+func (c *Corrector) Findings(values uint64) *plan.Findings {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if t := c.ownTrial(values); t != nil {
+		return t.current
+	}
+	if c.general != nil {
+		return c.general.current
+	}
+	return nil
+}
+
+func (c *Corrector) ownTrial(values uint64) *trial {
+	if i := slices.IndexFunc(c.trials, func(t *trial) bool { return t.values == values }); i >= 0 {
+		return c.trials[i]
+	}
+	return nil
+}
+
+// Report records an execution of the original plan or of a corrected one.
+func (c *Corrector) Report(e Execution) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	own := c.ownTrial(e.Values)
+	switch {
+	case e.Used != nil && own != nil:
+		own.judge(e)
+	case e.Used != nil && c.general != nil:
+		c.general.judge(e)
+	case e.Used != nil || own != nil:
+	case e.Found != nil:
+		c.begin(e)
+	case !e.Failed:
+		c.good++
+	}
+}
+
+// begin starts a trial after a misestimated execution of the original plan.
+func (c *Corrector) begin(e Execution) {
+	t := trial{values: e.Values, current: e.Found, bestPairs: e.Pairs}
+	if e.Failed {
+		t.bestPairs = math.MaxInt64
+	}
+	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
+	c.bad++
+	if c.general == nil && c.bad >= minBadValues && c.bad >= minBadRatio*c.good {
+		c.general = new(t)
+	}
+}
+
+// judge records an execution of a corrected plan. Sessions run side by side, so it may be that of an earlier attempt.
+func (t *trial) judge(e Execution) {
+	if t.settled || e.Used != t.current {
+		return
+	}
+	if !e.Failed && e.Pairs <= t.bestPairs/minGain {
+		t.best, t.bestPairs = e.Used, e.Pairs
+	}
+	t.attempts++
+	switch {
+	case t.attempts < maxAttempts && e.Found != nil:
+		t.current = e.Used.With(e.Found)
+	case t.attempts < maxAttempts && e.Failed: // The error may have another cause, so the plan runs again.
+	default:
+		t.current, t.settled = t.best, true
+	}
+}

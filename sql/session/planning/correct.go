@@ -1,0 +1,145 @@
+package planning
+
+import (
+	"context"
+	"hash/maphash"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/advisor"
+	"github.com/cairndb/cairn/sql/planner/opt"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/correction"
+	"github.com/cairndb/cairn/sql/session/scope"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// correctorKey identifies a plan of a statement, whichever constants the statement has and however it was sent.
+type correctorKey struct {
+	names       scope.Binding
+	query, plan int64
+}
+
+// corrector belongs to the plan with the ID original. created is a timestamptz.
+type corrector struct {
+	correction.Corrector
+	original, created int64
+}
+
+const (
+	// correctorLifetime is the time after which a corrector is dropped, when a plan next looks for it.
+	correctorLifetime = time.Hour
+	// correctorBytes estimates the size of a corrector with its findings.
+	correctorBytes = 4 << 10
+)
+
+func keyOfCorrector(c *Cached, source *Source) correctorKey {
+	n := source.Normalize(0)
+	return correctorKey{names: c.Names, query: n.ID(), plan: c.Plan.PlanID}
+}
+
+// correctorOf returns the corrector of an uncorrected plan, or nil. A plan looks for one only if the node has created
+// any since it last did.
+func (pl *Planner) correctorOf(c *Cached, source *Source) *corrector {
+	created := pl.Cache.correctorsCreated.Load()
+	if c.correctorsSeen.Load() == created || !c.Plan.UsesTables {
+		return c.corrector.Load()
+	}
+	key := keyOfCorrector(c, source)
+	found := pl.Cache.correctors.Get(key)
+	if found != nil && pl.Types.StatementTime-found.created > correctorLifetime.Microseconds() {
+		pl.Cache.correctors.Forget(key, found)
+		found = nil
+	}
+	c.corrector.Store(found)
+	c.correctorsSeen.Store(created)
+	return found
+}
+
+// findingsFor returns the findings with which an uncorrected plan must be replaced for some values, or nil. A pinned
+// plan is never replaced.
+func (pl *Planner) findingsFor(c *Cached, source *Source, values []types.Datum) (*corrector, *plan.Findings) {
+	owner := pl.correctorOf(c, source)
+	if owner == nil || (c.Plan.Hints != nil && c.Plan.Hints.Pin != 0) {
+		return nil, nil
+	}
+	return owner, owner.Findings(pl.hashValues(c.Plan, source, values))
+}
+
+// hashValues returns a hash of the constants and the parameters of a statement.
+func (pl *Planner) hashValues(p *plan.Plan, source *Source, values []types.Datum) uint64 {
+	var h maphash.Hash
+	h.SetSeed(valueSeed)
+	n := source.normalizer(0)
+	n.KeepConstants = true
+	source.Syntax.Normalize(&n)
+	maphash.WriteComparable(&h, n.ID())
+	if len(p.AutoParameters) > 0 { // The text has these values.
+		return h.Sum64()
+	}
+	for i, d := range values[:min(len(values), len(p.Parameters))] {
+		if d.Null {
+			d = types.DNull
+		} else if d.Ref != nil {
+			d = types.String(p.Parameters[i].Text(pl.Types, d))
+		}
+		maphash.WriteComparable(&h, d)
+	}
+	return h.Sum64()
+}
+
+var valueSeed = maphash.MakeSeed()
+
+// Review learns from an execution of c, before q is closed. If that has read far more than estimated, Review returns
+// true, asks for new statistics, and lets later executions try another plan.
+func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *exec.Query) (misestimated bool) {
+	owner, pairs := c.corrector.Load(), q.PairsRead()
+	var found *plan.Findings
+	var unexpected map[catalog.ID]int64
+	if opt.IsMisestimated(c.Plan, pairs) && source.Statement.Text != "" {
+		found, unexpected = opt.FindingsOf(c.Plan, q.Observed())
+	}
+	if owner == nil && found != nil {
+		owner = pl.addCorrector(c, source)
+		pl.Vacuum.Suspect(unexpected)
+	}
+	if owner != nil {
+		owner.Report(correction.Execution{
+			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Pairs: pairs,
+			Failed: q.Failed(),
+		})
+	}
+	return found != nil
+}
+
+// addCorrector returns the corrector of an uncorrected plan, which it creates unless another session has just done so.
+func (pl *Planner) addCorrector(c *Cached, source *Source) *corrector {
+	if known := pl.correctorOf(c, source); known != nil {
+		return known
+	}
+	added := &corrector{original: c.Plan.PlanID, created: pl.Types.StatementTime}
+	pl.Cache.correctors.Put(keyOfCorrector(c, source), added, correctorBytes)
+	pl.Cache.correctorsCreated.Add(1)
+	return added
+}
+
+// Corrects returns the ID of the plan that c replaces because it was misestimated, or 0.
+func (c *Cached) Corrects() int64 {
+	if c.findings == nil || c.corrector.Load().original == c.Plan.PlanID {
+		return 0
+	}
+	return c.corrector.Load().original
+}
+
+// advise returns the statements that create the indexes which would improve a corrected plan, or "".
+func (pl *Planner) advise(ctx context.Context, n parser.Node, request *Request, p *plan.Plan) (string, error) {
+	list, err := advisor.Recommend(ctx, pl.Tx.Catalog, p, func(r catalog.Resolver) (*plan.Plan, error) {
+		c := pl.bindRequest(ctx, r, request)
+		c.Unlocked, c.Hints = r, p.Hints
+		return planner.Build(c, n)
+	})
+	return advisor.Statements(list), err
+}
