@@ -14,7 +14,8 @@ import (
 func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, `
-		CREATE FUNCTION tens(int[]) RETURNS int[] IMMUTABLE LANGUAGE sql AS 'SELECT ARRAY(SELECT x / 10 FROM unnest($1) x)';
+		CREATE FUNCTION tens(int[]) RETURNS int[] IMMUTABLE LANGUAGE sql
+			AS 'SELECT ARRAY(SELECT x / 10 FROM unnest($1) x)';
 		CREATE FUNCTION top(int[]) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT max(x) FROM unnest($1) x';
 		CREATE TABLE few (id int PRIMARY KEY, k int);
 		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text);

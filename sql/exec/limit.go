@@ -68,7 +68,8 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 func (b *builder) pushOffset(l *rowLimit, n plan.Node) {
 	switch n := n.(type) {
 	case *plan.Project:
-		if !slices.ContainsFunc(n.Items, func(i plan.Item) bool { return plan.IsVolatile(i.Value) || hasEffects(i.Value) }) {
+		mustRun := func(i plan.Item) bool { return plan.IsVolatile(i.Value) || hasEffects(i.Value) }
+		if !slices.ContainsFunc(n.Items, mustRun) {
 			b.pushOffset(l, n.Input)
 		}
 	case *plan.Scan:

@@ -233,7 +233,8 @@ func (f *fetcher) scanCachedInReverse(ctx context.Context) (ok bool, err error) 
 		slices.Reverse(f.page)
 		f.countCached(taken)
 		f.hedged.spend(int64(len(f.page)))
-		if r.end = taken.first; r.end == r.first {
+		r.end = taken.first
+		if r.end == r.first {
 			c.following = c.following[:last]
 		}
 		if len(c.following) > 0 {
@@ -482,10 +483,9 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached adds entries to the statistics.
 func (f *fetcher) countCached(r segmentRange) {
+	f.countPairs(int64(r.end - r.first))
 	if f.rt.env.Statistics {
-		to := f.stats()
-		to.pairs.Add(int64(r.end - r.first))
-		to.bytes.Add(int64(r.Bytes(r.first, r.end)))
+		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}
 }
 

@@ -65,7 +65,8 @@ func (o *optimizer) sortOnlyKeys(n plan.Node) plan.Node {
 func (o *optimizer) fetchAfterSort(n plan.Node) plan.Node {
 	if p, ok := n.(*plan.Project); ok {
 		// The executor computes items with effects for the skipped rows too, so all of those would be fetched.
-		if slices.ContainsFunc(p.Items, func(i plan.Item) bool { return plan.IsVolatile(i.Value) || callsRoutine(i.Value) }) {
+		mustRun := func(i plan.Item) bool { return plan.IsVolatile(i.Value) || callsRoutine(i.Value) }
+		if slices.ContainsFunc(p.Items, mustRun) {
 			return n
 		}
 		return plan.MapNode(n, o.fetchAfterSort, keepScalar)

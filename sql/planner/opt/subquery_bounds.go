@@ -59,7 +59,8 @@ func (o *optimizer) hoistRow(let *plan.Let, items []plan.Item) (plan.Scalar, []p
 	if !plan.IsConstant(let.Value) || plan.HasSubquery(let.Body) || !slices.ContainsFunc(columns, o.isIndexed) {
 		return let, items
 	}
-	if (!slices.ContainsFunc(columns, o.isOfLargeTable) && o.mayHaveSeveralRows(let.Value)) || !o.Apply(plan.HoistBounds) {
+	usesIndex := slices.ContainsFunc(columns, o.isOfLargeTable)
+	if (!usesIndex && o.mayHaveSeveralRows(let.Value)) || !o.Apply(plan.HoistBounds) {
 		return let, items
 	}
 	item := plan.Item{ID: o.NewColumn("bound", let.Value.Type()), Value: let.Value}

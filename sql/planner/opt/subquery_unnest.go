@@ -587,8 +587,8 @@ func (o *optimizer) findsExtrema(agg *plan.Aggregate, inner plan.Node, on []plan
 		return !isExtremum || !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
 			keys := o.indexOrder(scan, ix, false)
 			at := slices.IndexFunc(keys, func(k plan.OrderKey) bool { return !fixed.Has(k.ID) })
-			isCorrelated := at >= 0 && plan.ColumnsOf(on...).Intersects(plan.ColumnSetOf(plan.KeyColumns(keys[:at+1])...))
-			return isCorrelated && keys[at].ID == a.Arguments[0]
+			searched := plan.ColumnSetOf(plan.KeyColumns(keys[:at+1])...)
+			return searched.Intersects(plan.ColumnsOf(on...)) && keys[at].ID == a.Arguments[0]
 		})
 	}
 	return entries >= startCost && !slices.ContainsFunc(agg.Aggregates, isMissing)

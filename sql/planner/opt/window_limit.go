@@ -56,7 +56,8 @@ func canStopEarly(w *plan.Window) bool {
 
 // firstRowsOf returns the first count rows of the input of a Window in its order, and their peers.
 func firstRowsOf(w *plan.Window, count plan.Scalar) *plan.Limit {
-	return &plan.Limit{Input: &plan.Sort{Input: w.Input, Keys: w.OrderBy}, Count: count, WithTies: true, Keys: w.OrderBy}
+	sorted := &plan.Sort{Input: w.Input, Keys: w.OrderBy}
+	return &plan.Limit{Input: sorted, Count: count, WithTies: true, Keys: w.OrderBy}
 }
 
 // limitByPosition returns the input of a Window without the rows that a condition such as row_number() OVER (…) <= 20

@@ -52,8 +52,8 @@ const (
 	MergeProjections
 	// PushConditions checks conditions as early as possible. Below a LIMIT they would select other rows.
 	PushConditions
-	// SimplifyOuterJoin makes a join inner or left if a condition rejects its NULL-extended rows, and anti if it accepts
-	// only those. b.x IS NULL does neither if a match can have a NULL there.
+	// SimplifyOuterJoin makes a join inner or left if a condition rejects its NULL-extended rows, and anti if it
+	// accepts only those. b.x IS NULL does neither if a match can have a NULL there.
 	SimplifyOuterJoin
 	// SemiJoinAsInner makes a semi join inner if each row has at most one match. Otherwise rows would be repeated.
 	SemiJoinAsInner

@@ -50,12 +50,13 @@ func KeyOfTID(tid Scalar, ts []*types.T, i int) Scalar {
 // KeysOfTIDs returns the results of rowenc.TIDSegment.Keys for a key of the type t. Both are NULL if there are no keys.
 func KeysOfTIDs(s rowenc.TIDSegment, t *types.T, low, high Scalar) (first, last Scalar) {
 	bound := func(name string, pick func(a, b int64) int64) Scalar {
-		return strictCall(name, t, []Scalar{low, high}, func(_ *types.Context, tids []types.Datum) (types.Datum, error) {
+		eval := func(_ *types.Context, tids []types.Datum) (types.Datum, error) {
 			if first, last, ok := s.Keys(tids[0], tids[1]); ok {
 				return types.Int(pick(first, last)), nil
 			}
 			return types.DNull, nil
-		})
+		}
+		return strictCall(name, t, []Scalar{low, high}, eval)
 	}
 	return bound("first_key_of_ctids", func(first, _ int64) int64 { return first }),
 		bound("last_key_of_ctids", func(_, last int64) int64 { return last })

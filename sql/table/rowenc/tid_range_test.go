@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TestRangesOfTIDs checks for the keys at all boundaries that no range of ctids loses a key, and that an ordered segment
-// adds none.
+// TestRangesOfTIDs checks for the keys at all boundaries that no range of ctids loses a key, and that an ordered
+// segment adds none.
 func TestRangesOfTIDs(t *testing.T) {
 	var keys []int64
 	for _, k := range []int64{
