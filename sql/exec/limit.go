@@ -73,7 +73,7 @@ func (b *builder) pushOffset(l *rowLimit, n plan.Node) {
 			b.pushOffset(l, n.Input)
 		}
 	case *plan.Scan:
-		if s, ok := b.operatorOf(n).(*scan); ok && len(n.Filter) == 0 && n.Lock.Strength == 0 {
+		if s, ok := b.operatorOf(n).(*scan); ok && n.Lock.Strength == 0 {
 			s.offset = l
 		}
 	case *plan.IndexJoin:

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,13 +43,14 @@ type scan struct {
 	cached     segmentRange
 	packed     []*scancache.Column
 	cachedPage []kvpb.KeyValue
+	cachedRows int                               // the size of the next batch of cached, which grows like a page
 	uncached   kvpb.Span                         // the span of a scan that is too small for the cache, if any
 	repeats    struct{ execution, count uint64 } // see mayReadMany
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	pushDown     bool
 	anyOrder     bool          // see allowAnyOrder
 	bloomFilters []bloomFilter // added by hash joins above, between Open and the first Next
-	skipping     bool          // rows of the OFFSET may be left; it is cleared before any read-ahead begins
+	skipping     bool          // rows of the OFFSET may be left, which rules out read-ahead
 	begun        bool          // Next was called since Open
 	// error that the filter raised for a row; reported after the rows before it have been returned
 	failure error
@@ -194,6 +196,7 @@ func (s *scan) Open(ctx context.Context) error {
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.cache.use = s.cacheUse(first)
 	s.fetcher.start(s.ranges, nil, first)
+	s.cachedRows = int(min(cmp.Or(first, vector.Size), vector.Size))
 	if s.short.sole {
 		return s.openSole(ctx, first)
 	}
@@ -355,10 +358,18 @@ func (s *scan) decodeSelected(out *scanned, r rows, decode func(i int, r rows) e
 			s.fetcher.stats().bloomDropped.Add(int64(before - r.n))
 		}
 	}
+	passed := r.n
+	if s.skipping && r.selection != nil {
+		r.selection = r.selection[min(int64(r.n), s.offset.skip):r.n]
+		r.n = len(r.selection)
+	}
 	for i := range out.columns {
 		if err := column(i); err != nil {
 			return r, err
 		}
+	}
+	if s.skipping && r.selection != nil { // Only now, because an error makes the caller decode the entries again.
+		s.skip(passed)
 	}
 	return r, nil
 }
@@ -416,7 +427,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		} else if s.source == nil {
 			s.fetcher.readAhead(ctx)
 		}
-		if s.skipping {
+		if s.skipping && len(s.filter) == 0 {
 			s.page = s.page[s.skip(len(s.page)):]
 			if s.skipping {
 				continue

@@ -28,6 +28,9 @@ const (
 	minCachedLookups = 128
 	// minCachedRepeats is the number of short scans of a whole index in one execution after which they use the cache.
 	minCachedRepeats = 32
+	// maxUnexpectedSpans limits the spans of a scan that uses the cache although its estimate is small, because each
+	// span gets segments of its own.
+	maxUnexpectedSpans = 4
 	// A segment has at most segmentRows entries and about pageBytes bytes.
 	segmentRows = 32 * vector.Size
 	// maxChanges is the number of changed keys up to which a scan updates a segment.
@@ -46,7 +49,7 @@ const (
 	cacheScans
 	// cacheLookups makes it fill pages from existing segments.
 	cacheLookups
-	// cacheLongScans is for a scan that may stop early. It turns into cacheScans once the pages have their full size.
+	// cacheLongScans is for a scan that may be short. It turns into cacheScans once cacheReader.isLong is set.
 	cacheLongScans
 )
 
@@ -54,6 +57,8 @@ const (
 type cacheReader struct {
 	use  cacheUse
 	rows segmentRange
+	// isLong is set once a span has filled a page of minCachedRows entries.
+	isLong bool
 	// following has the entries after rows, up to the key followingEnd, that the scan has been told about already. For
 	// a scan in reverse they are taken from the back, and go down to that key.
 	following    []segmentRange
@@ -137,22 +142,22 @@ func (s *scan) cacheUse(first int64) cacheUse {
 	switch {
 	case s.source != nil || s.rt.cacheUseFor(cacheScans, n.Lock) == noCache:
 		return noCache
-	case small && mayStop:
+	case small && len(s.ranges) > maxUnexpectedSpans:
 		return noCache
-	case mayStop && !s.mayReadMany(first):
+	case mayStop && (small || !s.mayReadMany(first)):
 		return cacheLongScans
 	case !small:
 		return cacheScans
 	}
 	if len(s.ranges) != 1 || s.ranges[0].end == nil {
-		return noCache
+		return cacheLongScans
 	}
 	if found, _ := s.rt.env.ScanCache.Find(s.ranges[0].start); found != nil &&
 		bytes.Equal(found.Span.Key, s.ranges[0].start) && bytes.Compare(found.Span.EndKey, s.ranges[0].end) <= 0 {
 		return cacheScans
 	}
 	s.uncached = kvpb.Span{Key: s.ranges[0].start, EndKey: s.ranges[0].end}
-	return noCache
+	return cacheLongScans
 }
 
 // mayReadMany reports whether a scan that may stop early is still worth a copy in the cache. That is so if it expects
@@ -189,7 +194,7 @@ func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
 // mayBeCached reports whether the next page is likely to come from the cache, so that it should not be prefetched.
 func (f *fetcher) mayBeCached() bool {
 	if f.cache.use == noCache || f.cache.use == cacheLongScans {
-		return f.cache.use == cacheLongScans
+		return f.cache.use == cacheLongScans && f.cache.isLong
 	}
 	s, _ := f.segmentFor(kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end})
 	return (s != nil && !s.Changed) || len(f.cache.following) > 0
@@ -495,7 +500,7 @@ func (s *scan) beginCached() error {
 	if s.packed == nil {
 		s.packed = make([]*scancache.Column, len(s.wanted))
 	}
-	if s.skipping { // Decoding whole columns would cost more than the few rows after the OFFSET.
+	if s.skipping && len(s.filter) == 0 { // Decoding whole columns would cost more than the few rows after the OFFSET.
 		skipped := segmentRange{s.cached.Segment, s.cached.first, s.cached.first + s.skip(s.cached.end-s.cached.first)}
 		s.fetcher.countCached(skipped)
 		s.cached.first = skipped.end
@@ -508,7 +513,8 @@ func (s *scan) beginCached() error {
 // decodeCached is like decode for the next entries of s.cached.
 func (s *scan) decodeCached(out *scanned) error {
 	c := &s.cached
-	n := s.batchRows(c.end - c.first)
+	n := s.batchRows(min(c.end-c.first, cmp.Or(s.cachedRows, vector.Size)))
+	s.cachedRows = min(4*s.cachedRows, vector.Size)
 	if c.HasLargeValues {
 		s.cachedPage = c.AppendEntries(s.cachedPage[:0], c.first, c.first+n)
 		n = s.decoder.Fit(s.cachedPage)

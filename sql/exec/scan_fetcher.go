@@ -109,7 +109,7 @@ type prefetch struct {
 // start begins to read spans, and takes ownership of the slice. first is the expected number of rows, or 0 if it is
 // unknown.
 func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
-	f.spans, f.origins, f.cache.following = spans, origins, nil
+	f.spans, f.origins, f.cache.following, f.cache.isLong = spans, origins, nil, false
 	f.most = firstPageRows
 	if first > 0 {
 		f.most = min(first, lastPageRows)
@@ -158,7 +158,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 		}
 		// The prefetch failed. Send the request again, so that any error reflects the current state.
 	}
-	if f.cache.use == cacheLongScans && f.most >= lastPageRows {
+	if f.cache.use == cacheLongScans && f.cache.isLong {
 		f.cache.use = cacheScans
 	}
 	if found, err := f.fetchBatched(); found || err != nil {
@@ -323,6 +323,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 			f.revisions[string(revision.Key)] = revision
 		}
 		if r.Resume != nil {
+			f.cache.isLong = f.cache.isLong || len(r.Rows) >= minCachedRows
 			rest := keySpan{start: r.Resume.Key}
 			if len(r.Resume.EndKey) > 0 {
 				rest.end = r.Resume.EndKey

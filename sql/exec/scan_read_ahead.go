@@ -97,7 +97,7 @@ func (s *scan) take(r scanResult) (*scanned, error) {
 // canReadAhead reports whether the scan may run concurrently with the rest of its query.
 func (s *scan) canReadAhead() bool {
 	return s.left < 0 && s.fetcher.lock.Strength == 0 && !s.rt.writes && !s.rt.rowByRow &&
-		s.source == nil &&
+		s.source == nil && !s.skipping &&
 		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !prepareConcurrent(condition) })
 }
 

@@ -85,8 +85,11 @@ func (o *optimizer) postponeIn(n plan.Node, use columnUse) postponed {
 		if use.limited {
 			return o.postponeInSort(x, use)
 		}
-	case *plan.LockRows: // Its recheck is derived from the tree below it.
-		return postponed{node: n}
+	case *plan.LockRows: // Its recheck, which normalize derives from the tree below, may replace any locked column.
+		use = use.with(plan.ColumnSet{})
+		for _, t := range x.Tables {
+			use.all.AddAll(plan.TableColumnIDs(t.Columns))
+		}
 	case *plan.With:
 		if o.canInlineWith(x) {
 			return o.postponeIn(o.inlineWith(x), use)

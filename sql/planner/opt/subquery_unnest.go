@@ -96,7 +96,7 @@ func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 func withSameExistence(n plan.Node) plan.Node {
 	switch x := n.(type) {
 	case *plan.Limit:
-		if keepsExistence(x) {
+		if keepsExistence(x) && !x.WithTies {
 			return plan.MapNode(n, withSameExistence, keepScalar)
 		}
 	case *plan.Aggregate:

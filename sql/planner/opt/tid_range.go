@@ -12,43 +12,45 @@ import (
 // These may select more rows, so the bounds are still checked.
 func (o *optimizer) withTIDRange(scan *plan.Scan, conditions []plan.Scalar) []plan.Scalar {
 	var tid, low, high plan.Scalar
-	var bounds []plan.Scalar
+	var rest, bounds []plan.Scalar
+	var comparisons []types.Comparison
 	for _, c := range conditions {
-		call, ok := c.(*plan.Call)
-		if !ok || len(call.Arguments) != 2 || call.Function.Comparison() == "" {
-			continue
-		}
-		name, column, value := call.Function.Comparison(), call.Arguments[0], call.Arguments[1]
-		if !plan.IsTIDOf(column) {
-			name, column, value = name.Commuted(), value, column
-		}
-		if !plan.IsTIDOf(column) {
-			continue
-		}
-		own := plan.ColumnSetOf(scan.Output()...)
-		if !plan.ColumnsOf(column).SubsetOf(own) || !o.usableValue(value, own) {
-			continue
-		}
+		column, name, value := o.tidBound(scan, c)
 		switch name {
 		case ">", ">=":
-			tid, low, bounds = column, value, append(bounds, c)
+			low = value
 		case "<", "<=":
-			tid, high, bounds = column, value, append(bounds, c)
+			high = value
+		default:
+			rest = append(rest, c)
+			continue
 		}
+		tid, bounds, comparisons = column, append(bounds, value), append(comparisons, name)
 	}
 	if tid == nil {
 		return conditions
 	}
-	shared := &plan.Variable{ID: o.NewColumn("ctid", types.Tid), T: types.Tid} // The ctid is computed only once.
-	check := plan.MapScalar(plan.Conjunction(bounds), func(s plan.Scalar) plan.Scalar {
-		if plan.EqualScalars(s, tid) {
-			return shared
-		}
-		return nil
-	})
-	rest := slices.DeleteFunc(slices.Clone(conditions), func(c plan.Scalar) bool { return slices.Contains(bounds, c) })
 	rest = append(rest, slices.DeleteFunc(o.keysOfTIDs(tid.(*plan.Call), low, high), plan.IsTrue)...)
-	return append(rest, &plan.Let{ID: shared.ID, Value: tid, Body: check})
+	return append(rest, plan.TIDWithin(tid.(*plan.Call), comparisons, bounds))
+}
+
+// tidBound recognizes a comparison of the ctid of a scan with a value. name is empty for any other condition.
+func (o *optimizer) tidBound(
+	scan *plan.Scan, c plan.Scalar,
+) (tid plan.Scalar, name types.Comparison, value plan.Scalar) {
+	call, ok := c.(*plan.Call)
+	if !ok || call.Function.Comparison() == "" || !slices.ContainsFunc(call.Arguments, plan.IsTIDOf) {
+		return nil, "", nil
+	}
+	tid, name, value = call.Arguments[0], call.Function.Comparison(), call.Arguments[1]
+	own := plan.ColumnSetOf(scan.Output()...)
+	if !plan.ColumnsOf(tid).Intersects(own) {
+		tid, name, value = value, name.Commuted(), tid
+	}
+	if !plan.IsTIDOf(tid) || !plan.ColumnsOf(tid).SubsetOf(own) || !o.usableValue(value, own) {
+		return nil, "", nil
+	}
+	return tid, name, value
 }
 
 // keysOfTIDs returns conditions that hold for each row whose ctid is between two inclusive bounds, which may be nil.

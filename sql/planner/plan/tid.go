@@ -1,6 +1,9 @@
 package plan
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -60,6 +63,23 @@ func KeysOfTIDs(s rowenc.TIDSegment, t *types.T, low, high Scalar) (first, last 
 	}
 	return bound("first_key_of_ctids", func(first, _ int64) int64 { return first }),
 		bound("last_key_of_ctids", func(_, last int64) int64 { return last })
+}
+
+// TIDWithin returns one condition for several comparisons of tid, a result of TIDOf, with bounds. Each comparison must
+// be <, <=, > or >=. The condition computes the ctid only once.
+func TIDWithin(tid *Call, comparisons []types.Comparison, bounds []Scalar) Scalar {
+	ts := tid.Function.Overload.Args
+	eval := func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
+		own, err := rowenc.TID(ts, arguments[:len(ts)])
+		for i, name := range comparisons {
+			order := strings.Compare(own.S, arguments[len(ts)+i].S)
+			if (order < 0 && name[0] == '>') || (order > 0 && name[0] == '<') || (order == 0 && len(name) == 1) {
+				return types.Bool(false), err
+			}
+		}
+		return types.Bool(true), err
+	}
+	return strictCall("ctid_within", types.Boolean, slices.Concat(tid.Arguments, bounds), eval)
 }
 
 // MayHaveTIDs returns the result of rowenc.MayHaveTIDs.

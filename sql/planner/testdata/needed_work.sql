@@ -201,7 +201,22 @@ SELECT n, (SELECT max(v) FROM big WHERE k = n), (SELECT min(id) FROM big WHERE i
 SELECT id FROM big WHERE (k, v) > (SELECT k, v FROM big WHERE id = 2001) AND NOT id >= 2003;
 --> id
 --> 2002
+SELECT EXISTS (SELECT DISTINCT v FROM big ORDER BY 1 FETCH FIRST 5 ROWS WITH TIES);
+UPDATE answers a SET score = CASE WHEN r.tries > 0 THEN r.rate + r.share END FROM rates r WHERE r.id = a.id;
+SELECT id, score FROM answers ORDER BY id;
 -- Pages.
+SELECT * FROM big WHERE v % 3 > 0 ORDER BY id DESC LIMIT 2 OFFSET 1100;
+--> id | k | v | note
+--> 350 | 0 | 350 | note 447
+--> 349 | 0 | 349 | note 440
+SELECT * FROM big WHERE 1 / (id - 30) < 5 ORDER BY id LIMIT 2 OFFSET 20;
+--> id | k | v | note
+--> 21 | 0 | 21 | note 147
+--> 22 | 0 | 22 | note 154
+SELECT * FROM big WHERE v > 0 ORDER BY k, v OFFSET 1999;
+--> id | k | v | note
+--> 698 | NULL | 698 | note 880
+--> 699 | NULL | 699 | note 887
 SELECT * FROM big ORDER BY note, id LIMIT 2 OFFSET 1900;
 --> id | k | v | note
 --> 1274 | 2 | 574 | note 906
