@@ -250,20 +250,19 @@ func TestStatisticsObjects(t *testing.T) {
 func TestExpressionStatistics(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE doc (id int PRIMARY KEY, data jsonb, name text);
-		CREATE INDEX ON doc ((data ->> 'state')); CREATE STATISTICS lengths ON (length(name)) FROM doc;
+		CREATE INDEX doc_state ON doc ((data ->> 'state')); CREATE STATISTICS lengths ON (length(name)) FROM doc;
+		CREATE INDEX ON doc USING hash ((id / 1000 + length(name))); CREATE INDEX ON doc (((data ->> 'n')::int + id));
 		INSERT INTO doc
 		SELECT i, jsonb_build_object('n', i, 'state', CASE WHEN i % 100 = 0 THEN 'open' ELSE 'done' END), i
 		FROM generate_series(1, 5000) i;
 		ANALYZE doc`) // It must see the rows of its own transaction.
 	for _, condition := range []string{
 		"data ->> 'state' = 'open'", "data ->> 'state' = 'done'", "length(name) = 4", "length(name) < 3",
+		"id / 1000 + length(name) = 6", "(data ->> 'n')::int + id > 9900", "data ->> 'state' IN ('open', 'lost')",
+		"EXISTS (SELECT FROM doc d WHERE length(d.name) = doc.id)",
 	} {
-		plan := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, TIMING OFF) SELECT * FROM doc WHERE "+condition)
-		m := planLine.FindStringSubmatch(plan)
-		guess, _ := strconv.ParseFloat(m[1], 64)
-		actual, _ := strconv.ParseFloat(m[2], 64)
-		if max(guess/actual, actual/guess) > 1.5 {
-			t.Errorf("%s: %.0f rows are expected of %.0f", condition, guess, actual)
-		}
+		expectEstimate(t, c, "SELECT * FROM doc WHERE "+condition, 1.5)
 	}
+	sqltest.Script(t, c, `SELECT attname, most_common_vals FROM pg_stats WHERE tablename = 'doc_state' -> (expr,{done,open})
+		SELECT staattnum, stadistinct FROM pg_statistic WHERE starelid = 'doc_state'::regclass -> (1,2)`)
 }

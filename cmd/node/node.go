@@ -54,6 +54,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -454,7 +455,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.db = txn.NewDB(transactions)
 	n.catalog = catalog.NewManager(catalog.Config{
 		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, OnChange: n.recordSchemaChange,
-		Stalled: func() bool { return n.condition() == kvpb.DiskStalled },
+		Stalled: func() bool { return n.condition() == kvpb.DiskStalled }, DecodeValue: rowenc.DecodeValue,
 	})
 	n.admission = admission.NewController()
 	n.jobs = jobs.NewRegistry(jobs.Config{

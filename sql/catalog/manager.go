@@ -26,6 +26,8 @@ type Config struct {
 	DB     *txn.DB
 	Node   kvpb.NodeID
 	Logger *slog.Logger
+	// DecodeValue is rowenc.DecodeValue, which statistics need for the values of user-defined types.
+	DecodeValue func([]byte, *types.T) (types.Datum, error)
 	// Stalled, if not nil, reports whether the node's disk is stalled, so that its transactions may hang for any time.
 	// The node then gives up its lease rather than make a schema change wait for them.
 	Stalled func() bool

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -23,6 +24,8 @@ type RowCounters struct {
 	// Live is the estimated number of rows. Modified is the number of rows changed since the last analysis.
 	Live     int64 `json:"live,omitempty"`
 	Modified int64 `json:"modified,omitempty"`
+	// Added is the number of rows inserted since the last analysis.
+	Added int64 `json:"added,omitempty"`
 	// Unindexed is the sum of RowChanges.Unindexed since the last VACUUM.
 	Unindexed int64 `json:"unindexed,omitempty"`
 	// Unchecked is the number of rows that have changed since the table's vector indexes were last checked.
@@ -58,6 +61,25 @@ type RowChanges struct {
 	Unindexed int64
 	// Rekeyed counts the updated rows whose primary key has changed.
 	Rekeyed int64
+
+	// analyzed has the rows among these that an analysis in their own transaction has seen.
+	analyzed growth
+}
+
+// growth counts inserted and deleted rows.
+type growth struct{ inserted, deleted int64 }
+
+func (g growth) plus(o growth) growth  { return growth{g.inserted + o.inserted, g.deleted + o.deleted} }
+func (g growth) minus(o growth) growth { return growth{g.inserted - o.inserted, g.deleted - o.deleted} }
+
+// MarkAnalyzed records that the table's statistics already include these changes.
+func (c *RowChanges) MarkAnalyzed() { c.analyzed = growth{c.Inserted, c.Deleted} }
+
+// growth returns the changes that the table's statistics do not include.
+func (c *RowChanges) growth() growth { return growth{c.Inserted, c.Deleted}.minus(c.analyzed) }
+
+func (t *RowCounters) grow(g growth) {
+	t.Live, t.Added = max(0, t.Live+g.inserted-g.deleted), t.Added+g.inserted
 }
 
 // Rows returns the total number of changed rows.
@@ -67,6 +89,7 @@ func (c *RowChanges) Rows() int64 { return c.Inserted + c.Updated + c.Deleted }
 func (c *RowChanges) Add(o *RowChanges) {
 	c.Inserted, c.Updated, c.Deleted = c.Inserted+o.Inserted, c.Updated+o.Updated, c.Deleted+o.Deleted
 	c.Unindexed, c.Rekeyed = c.Unindexed+o.Unindexed, c.Rekeyed+o.Rekeyed
+	c.analyzed = c.analyzed.plus(o.analyzed)
 }
 
 // A table is due for analysis once dueAfter rows plus the fraction dueAfterFraction of its rows have changed. These
@@ -160,12 +183,13 @@ func changeCounters(ctx context.Context, x *txn.Txn, id ID, change func(*RowCoun
 
 // CountChanges adds changes to the row counters of their tables. For each table that becomes due for analysis it calls
 // ask, which creates an auto-analyze job in the same transaction and returns its ID. The result says how many more rows
-// of each table can change before the table is due again.
+// of each table can change before the table is due again. The changes must have been passed to NoteChanges.
 func (m *Manager) CountChanges(
 	ctx context.Context, changes []*RowChanges, ask func(context.Context, *txn.Txn, ID) (int64, error),
 ) (left map[ID]int64, err error) {
+	var grown []ID
 	err = m.config.DB.Run(ctx, txn.Options{Name: "count changes"}, func(ctx context.Context, t *txn.Txn) error {
-		left = make(map[ID]int64, len(changes))
+		left, grown = make(map[ID]int64, len(changes)), nil
 		batch := &txn.Batch{}
 		for _, c := range changes {
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(c.Table)},
@@ -187,7 +211,12 @@ func (m *Manager) CountChanges(
 			counters.Inserted, counters.Updated, counters.Deleted = counters.Inserted+c.Inserted,
 				counters.Updated+c.Updated,
 				counters.Deleted+c.Deleted
-			counters.Live, counters.Modified = max(0, counters.Live+c.Inserted-c.Deleted), counters.Modified+c.Rows()
+			added := counters.Added
+			counters.grow(c.growth())
+			if counters.EverAnalyzed() && statistics.HasOutgrown(added, counters.Added) {
+				grown = append(grown, c.Table)
+			}
+			counters.Modified += c.Rows()
 			counters.Unindexed += c.Unindexed
 			counters.Unchecked += c.Rows()
 			if counters.left() < 0 && counters.Job == 0 {
@@ -214,6 +243,10 @@ func (m *Manager) CountChanges(
 		_, err = t.Send(ctx, write)
 		return err
 	})
+	m.statistics.forgetChanges(changes)
+	if err == nil {
+		m.tryToAnnounce(ctx, grown...)
+	}
 	return left, err
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -25,7 +26,8 @@ import (
 //	counters/<id>  how many rows have changed, and when the table was last analyzed (RowCounters)
 //
 // A node reads a table's statistics when it first plans a query on it. It caches them until the log, which it polls
-// together with the schema epoch, shows that the table has been analyzed again.
+// together with the schema epoch, shows that the table has been analyzed again. A table that has grown markedly since
+// its analysis counts as analyzed again, because its estimates change (see statistics.Table.Grown).
 
 // statisticsFormat is the format version of the statistics log, and its first byte.
 const statisticsFormat = 1
@@ -55,9 +57,14 @@ func countersKey(id ID) []byte {
 
 // statisticsCache is a node's cache of planner statistics.
 type statisticsCache struct {
+	// epoch increases whenever statistics become outdated. It has a meaning only on this node.
 	epoch atomic.Uint64
 
 	mu sync.Mutex // guards the fields below
+	// logged is the epoch of the last statistics log that has been applied.
+	logged uint64
+	// unstored has the changes that this node's sessions have committed, and that the row counters do not include yet.
+	unstored map[ID]unstoredChanges
 	// known holds the cached statistics. A nil entry means that the table has none.
 	known map[ID]*statistics.Table
 	// bytes is the memory of known. It exceeds limit only if there is a single entry.
@@ -67,6 +74,83 @@ type statisticsCache struct {
 	// floor.
 	changed map[ID]uint64
 	floor   uint64
+}
+
+type unstoredChanges struct {
+	growth
+	// unseen is the number of the inserted rows for which the cached statistics do not allow.
+	unseen int64
+}
+
+// NoteChanges tells the node's planner of the changes of a committed transaction, without waiting for CountChanges.
+func (m *Manager) NoteChanges(changes []RowChanges) {
+	for i := range changes {
+		if g := changes[i].growth(); g != (growth{}) {
+			m.statistics.noteGrowth(changes[i].Table, g)
+		}
+	}
+}
+
+func (c *statisticsCache) noteGrowth(id ID, g growth) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	u := c.unstored[id]
+	u.growth, u.unseen = u.plus(g), u.unseen+g.inserted
+	if c.unstored == nil {
+		c.unstored = map[ID]unstoredChanges{}
+	}
+	c.unstored[id] = u
+	s := c.known[id]
+	if s != nil && s.At != 0 && u.inserted >= statistics.MinGrowth && statistics.HasOutgrown(s.Added, s.Added+u.unseen) {
+		c.outdateLocked(id)
+		c.epoch.Add(1)
+	}
+}
+
+// forgetChanges removes changes from c.unstored.
+func (c *statisticsCache) forgetChanges(changes []*RowChanges) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, stored := range changes {
+		u := c.unstored[stored.Table]
+		u.growth = u.minus(stored.growth())
+		if u.inserted > 0 || u.deleted > 0 {
+			c.unstored[stored.Table] = u
+		} else {
+			delete(c.unstored, stored.Table)
+		}
+	}
+}
+
+// takeUnstored returns the unstored changes of a table whose statistics are being read, unless they are few.
+func (c *statisticsCache) takeUnstored(id ID) growth {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g := c.unstored[id].growth
+	if g.inserted < statistics.MinGrowth {
+		return growth{}
+	}
+	c.unstored[id] = unstoredChanges{growth: g}
+	return g
+}
+
+// outdateLocked evicts a table, and records that it has changed in the next epoch, which the caller must begin.
+func (c *statisticsCache) outdateLocked(id ID) {
+	if len(c.changed) > maxChangedTables {
+		c.outdateAllLocked()
+	}
+	c.evictLocked(id)
+	if c.changed == nil {
+		c.changed = map[ID]uint64{}
+	}
+	c.changed[id] = c.epoch.Load() + 1
+}
+
+// outdateAllLocked is outdateLocked for all tables.
+func (c *statisticsCache) outdateAllLocked() {
+	c.floor, c.bytes = c.epoch.Load()+1, 0
+	clear(c.known)
+	clear(c.changed)
 }
 
 // defaultStatisticsBytes is the size of the cache until LimitStatistics is called.
@@ -108,36 +192,31 @@ func (c *statisticsCache) sinceLocked(id ID, epoch uint64) bool {
 	return c.floor > epoch || c.changed[id] > epoch
 }
 
-// applyLog evicts the tables that the statistics log lists as analyzed since the cache's epoch. If the log no longer
+// applyLog evicts the tables that the statistics log lists as analyzed since its last call. If the log no longer
 // reaches back that far, it evicts all tables.
 func (c *statisticsCache) applyLog(log []byte) error {
 	epoch, err := statisticsLogEpoch(log)
-	if err != nil || epoch <= c.epoch.Load() {
+	if err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before := c.epoch.Load()
+	before := c.logged
 	if epoch <= before {
 		return nil
 	}
 	entries := log[logHeaderSize:]
-	if before+uint64(len(entries)/logEntrySize) < epoch || len(c.changed) > maxChangedTables {
-		c.floor, c.bytes = epoch, 0
-		clear(c.known)
-		clear(c.changed)
+	if before+uint64(len(entries)/logEntrySize) < epoch {
+		c.outdateAllLocked()
 	}
 	for ; len(entries) >= logEntrySize; entries = entries[logEntrySize:] {
 		id, at := ID(binary.BigEndian.Uint32(entries)), binary.BigEndian.Uint64(entries[4:])
 		if at > before {
-			c.evictLocked(id)
-			if c.changed == nil {
-				c.changed = map[ID]uint64{}
-			}
-			c.changed[id] = max(c.changed[id], at)
+			c.outdateLocked(id)
 		}
 	}
-	c.epoch.Store(epoch)
+	c.logged = epoch
+	c.epoch.Add(1)
 	return nil
 }
 
@@ -167,7 +246,7 @@ func appendStatisticsLog(log []byte, id ID) ([]byte, error) {
 	return next, nil
 }
 
-// StatisticsEpoch returns a number that increases whenever a table is analyzed.
+// StatisticsEpoch returns a number that increases whenever a table is analyzed or outgrows its statistics.
 func (m *Manager) StatisticsEpoch() uint64 { return m.statistics.epoch.Load() }
 
 // AnalyzedSince reports whether any of the tables may have been analyzed after the given statistics epoch.
@@ -178,8 +257,8 @@ func (m *Manager) AnalyzedSince(epoch uint64, tables []*Table) bool {
 	return slices.ContainsFunc(tables, func(t *Table) bool { return c.sinceLocked(t.ID, epoch) })
 }
 
-// Statistics returns the planner statistics of a table, or nil if there are none.
-func (m *Manager) Statistics(ctx context.Context, id ID) (*statistics.Table, error) {
+// packedStatistics returns the planner statistics of a table, or nil if there are none. They may have packed values.
+func (m *Manager) packedStatistics(ctx context.Context, id ID) (*statistics.Table, error) {
 	c := &m.statistics
 	c.mu.Lock()
 	s, ok := c.known[id]
@@ -219,7 +298,8 @@ func (m *Manager) readStatistics(ctx context.Context, id ID) (s *statistics.Tabl
 			}
 			switch {
 			case s != nil:
-				s = s.WithRows(float64(counters.Live))
+				counters.grow(m.statistics.takeUnstored(id))
+				s = s.Grown(float64(counters.Live), counters.Added, m.now())
 			case responses[1].Value != nil:
 				s = &statistics.Table{Rows: float64(counters.Live)}
 			}
@@ -291,15 +371,21 @@ func (x *Transaction) storeOwnStatistics(ctx context.Context, id ID, a *Analysis
 	if x.analyzed == nil {
 		x.analyzed = map[ID]*statistics.Table{}
 	}
-	x.analyzed[id] = content
+	x.analyzed[id] = content.Grown(content.Rows, 0, content.At)
 	if !x.Created(id) {
-		x.OnCommit(func(ctx context.Context) {
-			if err := x.manager.announce(ctx, id, nil); err != nil {
-				x.manager.config.Logger.Debug("failed to announce new table statistics", "table", id, "error", err)
-			}
-		})
+		x.OnCommit(func(ctx context.Context) { x.manager.tryToAnnounce(ctx, id) })
 	}
 	return nil
+}
+
+// tryToAnnounce makes all nodes reload the statistics of some tables. If that fails, they go on with the old ones.
+func (m *Manager) tryToAnnounce(ctx context.Context, tables ...ID) {
+	for _, id := range tables {
+		if err := m.announce(ctx, id, nil); err != nil {
+			m.config.Logger.Debug("failed to announce new table statistics", "table", id, "error", err)
+			return
+		}
+	}
 }
 
 // StoreStatistics stores the result of an analysis and makes all nodes use it. Earlier statistics of columns that were
@@ -369,6 +455,7 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 	}
 	counters.Live = max(0, int64(content.Rows)+counters.Live-a.Before.Live)
 	counters.Modified = max(0, counters.Modified-a.Before.Modified)
+	counters.Added = max(0, counters.Added-a.Before.Added)
 	counters.Rows, counters.Bytes = content.Rows, content.Rows*content.Width
 	switch {
 	case a.assumed:
@@ -392,13 +479,22 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 
 // Statistics implements Resolver.
 func (x *Transaction) Statistics(ctx context.Context, t *Table) (*statistics.Table, error) {
+	s, err := x.packedStatistics(ctx, t)
+	typeOf := func(oid types.OID) *types.T {
+		defined, _ := x.TypeSet().ByOID(oid)
+		return defined
+	}
+	return s.Unpacked(typeOf, x.manager.config.DecodeValue), err
+}
+
+func (x *Transaction) packedStatistics(ctx context.Context, t *Table) (*statistics.Table, error) {
 	if t.IsVirtual() {
 		return nil, nil
 	}
 	if known := x.analyzed[t.ID]; known != nil || x.Created(t.ID) {
 		return known, nil
 	}
-	s, err := x.manager.Statistics(ctx, t.ID)
+	s, err := x.manager.packedStatistics(ctx, t.ID)
 	if err != nil || s.Memory() <= largeStatisticsBytes || slices.Contains(x.largeStatistics, t.ID) {
 		return s, err
 	}

@@ -90,8 +90,8 @@ func (o *StatisticsObject) KindNames() string {
 }
 
 // AnalyzedExpressions returns the expressions of the table that get statistics, as computed columns: the keys of its
-// complete B-trees, and the expressions of its statistics objects. The ID of one of the latter is derived from its
-// text, and its Uses and Type are not known.
+// indexes, and the expressions of its statistics objects. The ID of one of the latter is derived from its text, and its
+// Uses and Type are not known. The keys of a partial index are left out, because they may fail for the other rows.
 func (t *Table) AnalyzedExpressions() (columns []*Column) {
 	add := func(c *Column) {
 		if c.Computed != "" && !slices.ContainsFunc(columns, func(o *Column) bool { return o.Computed == c.Computed }) {
@@ -99,7 +99,7 @@ func (t *Table) AnalyzedExpressions() (columns []*Column) {
 		}
 	}
 	for _, ix := range t.PublicIndexes() {
-		if ix.IsOrdered() && ix.Predicate == 0 && ix.Shards == 0 {
+		if ix.Predicate == 0 && ix.comparesKeys() {
 			for _, key := range ix.Columns {
 				add(t.Column(key.Column))
 			}
@@ -111,6 +111,12 @@ func (t *Table) AnalyzedExpressions() (columns []*Column) {
 		}
 	}
 	return columns
+}
+
+// comparesKeys reports whether an index is searched by comparing whole keys. The others search for parts of documents,
+// shapes or vectors, which are expensive to compute and have no common values.
+func (ix *Index) comparesKeys() bool {
+	return ix.Method == "" || ix.Method == "hash" || ix.Method == "brin"
 }
 
 // DimensionsOf returns the IDs that a statistics object's columns, and then its expressions, have in t's statistics.

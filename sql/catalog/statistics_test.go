@@ -52,6 +52,24 @@ func TestStatisticsLog(t *testing.T) {
 	}
 }
 
+// TestGrowthOutdatesStatistics checks that a series of small inserts outdates a node's plans, but only now and then.
+func TestGrowthOutdatesStatistics(t *testing.T) {
+	c := &statisticsCache{}
+	for range 100_000 {
+		if c.known[1] == nil {
+			c.addLocked(1, &statistics.Table{At: 1, Added: c.takeUnstored(1).inserted})
+		}
+		c.noteGrowth(1, growth{inserted: 1})
+	}
+	if epoch := c.epoch.Load(); epoch < 20 || epoch > 40 || !c.sinceLocked(1, epoch-1) || c.sinceLocked(2, 0) {
+		t.Errorf("the statistics were outdated %d times", epoch)
+	}
+	c.forgetChanges([]*RowChanges{{Table: 1, Inserted: 100_000}})
+	if len(c.unstored) > 0 {
+		t.Errorf("stored changes are kept: %v", c.unstored)
+	}
+}
+
 // TestStatisticsCacheIsBounded checks that the cache evicts by size.
 func TestStatisticsCacheIsBounded(t *testing.T) {
 	s := &statistics.Table{Bytes: 1 << 20}

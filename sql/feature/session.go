@@ -87,6 +87,8 @@ type Maintenance interface {
 	ExecEnv() *exec.Env
 	// BeginProgress shows a command in the pg_stat_progress_* views until end is called.
 	BeginProgress(catalog.Progress) (end func())
+	// CountAnalysis records that the statistics of a table include the rows that the transaction has changed so far.
+	CountAnalysis(table catalog.ID)
 	// VacuumIndexes removes the stale rows from a table's GIN indexes.
 	VacuumIndexes(context.Context, *catalog.Table) error
 	// Flashback calls schemachange.Env.Flashback from inside a query.

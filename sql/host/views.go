@@ -62,6 +62,15 @@ func (h *Host) Cursors() []catalog.Cursor { return h.Portals.Shown() }
 // PreparedStatements implements catalog.SessionState.
 func (h *Host) PreparedStatements() []catalog.PreparedStatement { return h.Statements.Shown() }
 
+// CountAnalysis implements feature.Maintenance.
+func (h *Host) CountAnalysis(table catalog.ID) {
+	for i := range h.Tx.Changed {
+		if c := &h.Tx.Changed[i]; c.Table == table {
+			c.MarkAnalyzed()
+		}
+	}
+}
+
 // TransactionChanges implements catalog.SessionState.
 func (h *Host) TransactionChanges() []catalog.RowChanges { return h.Tx.Changed }
 

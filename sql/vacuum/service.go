@@ -53,6 +53,7 @@ const maxTrackedTables = 10_000
 
 // Add records the changes of a committed transaction.
 func (v *Service) Add(changes []catalog.RowChanges) {
+	v.node.Catalog.NoteChanges(changes)
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	due, first := false, v.pending == nil
@@ -71,7 +72,7 @@ func (v *Service) Add(changes []catalog.RowChanges) {
 		// Flush early only if this one transaction changed more rows than the table has left before it is due for
 		// analysis, or if the pending inserts are several times that number. Otherwise a small table with a steady
 		// stream of small transactions would be analyzed constantly, although its statistics hardly change.
-		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left
+		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left || c.Inserted >= bulkInsert
 	}
 	if due {
 		v.chore.RunWithin(urgentFlushInterval)
@@ -83,6 +84,10 @@ func (v *Service) Add(changes []catalog.RowChanges) {
 // minUrgentChanges is the number of changed rows up to which a transaction never causes an early flush, however close
 // its table is to being due for analysis.
 const minUrgentChanges = 50
+
+// bulkInsert is the number of rows from which an insert causes an early flush, so that other nodes' estimates allow
+// for them.
+const bulkInsert = 1000
 
 // urgentGrowth decides when accumulated inserts cause an early flush: they must exceed urgentGrowth times the number of
 // changes that the table has left before it is due for analysis.

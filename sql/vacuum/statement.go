@@ -287,5 +287,9 @@ func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *an
 		return err
 	}
 	a.Content.At = c.DB.Clock().PhysicalNow()
-	return x.StoreStatistics(ctx, r.Table.ID, a)
+	if err := x.StoreStatistics(ctx, r.Table.ID, a); err != nil {
+		return err
+	}
+	s.CountAnalysis(r.Table.ID)
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -25,8 +26,10 @@ const (
 	sampledRowBytes = 192
 	// hashBytes is the memory of a hash in a distinct counter.
 	hashBytes = 32
-	// maxWidth is the length in bytes to which sampled values are truncated.
-	maxWidth = 1024
+	// maxWidth is the length in bytes to which sampled strings are truncated. A part of another value, such as a JSON
+	// document, is not a value, so those are sampled whole if they have up to maxWholeWidth bytes, or not at all.
+	maxWidth      = 1024
+	maxWholeWidth = 8 << 10
 )
 
 // Options configures a Collector.
@@ -89,6 +92,7 @@ type columnCounter struct {
 	large    float64
 	rows     float64
 	bytes    float64
+	edges    []types.Datum // see AddEdge
 }
 
 type groupCounter struct {
@@ -201,14 +205,43 @@ func (c *Collector) sampleRow(values []types.Datum) {
 	}
 	row := sampledRow{rank: rank, number: c.rows, values: slices.Clone(values)}
 	for i := range row.values {
-		if d := &row.values[i]; d.S != "" {
-			d.S = strings.Clone(d.S[:min(len(d.S), maxWidth)])
-		}
+		row.values[i] = retained(c.options.Columns[i].Type, row.values[i])
 	}
 	c.sample = append(c.sample, row)
 	c.sampleBytes += row.bytes()
 	if c.sampleBytes > maxSampleBytes {
 		c.Shrink()
+	}
+}
+
+// retained returns the form in which a value is kept in the sample, which is NULL if it is too long.
+func retained(t *types.T, v types.Datum) types.Datum {
+	length := len(v.S)
+	switch {
+	case length <= maxWidth:
+	case t.Category == 'S', t.OID == types.ByteaOID:
+		length = maxWidth
+		for length > maxWidth-utf8.UTFMax && !utf8.RuneStart(v.S[length]) {
+			length--
+		}
+	case length > maxWholeWidth:
+		return types.DNull
+	}
+	v.S = strings.Clone(v.S[:length])
+	return v
+}
+
+// AddEdge is used when only parts of a table are read. It takes the first or the last row of the table, with the
+// arguments of Add, and only widens the histograms of numbers and times to include it. The newest rows would otherwise
+// seem not to exist, because the last part ends before them.
+func (c *Collector) AddEdge(values []types.Datum, largeBytes []int) {
+	for i, v := range values {
+		if v.Null || largeBytes[i] > 0 {
+			continue
+		}
+		if _, ok := numberOf(c.options.Columns[i].Type, v); ok {
+			c.columns[i].edges = append(c.columns[i].edges, v)
+		}
 	}
 }
 
@@ -320,6 +353,15 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 		s.Shares = append(s.Shares, float64(r.count)/float64(len(c.sample)))
 	}
 	s.Bounds = bounds(values, common, o.Target)
+	for _, v := range counter.edges {
+		switch last := len(s.Bounds) - 1; {
+		case last < 1 || s.find(v) >= 0:
+		case types.Compare(o.Type, v, s.Bounds[0]) < 0:
+			s.Bounds[0] = v
+		case types.Compare(o.Type, v, s.Bounds[last]) > 0:
+			s.Bounds[last] = v
+		}
+	}
 	return s
 }
 

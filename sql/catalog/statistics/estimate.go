@@ -42,7 +42,7 @@ func (c *Column) Equal(v types.Datum) float64 {
 	if n := len(c.Shares); n > 0 {
 		share = min(share, c.Shares[n-1])
 	}
-	return share
+	return max(share, c.equalAmongNew(v))
 }
 
 // EqualUnknown returns the selectivity of an equality with an unknown value, such as a parameter.
@@ -65,13 +65,7 @@ func (c *Column) Below(v types.Datum, inclusive bool) float64 {
 			share += c.Shares[i]
 		}
 	}
-	if len(c.Bounds) < 2 {
-		if len(c.Bounds) == 1 && types.Compare(c.Type, c.Bounds[0], v) <= 0 {
-			share += c.rest()
-		}
-		return share
-	}
-	return share + c.rest()*c.position(v)
+	return c.belowWithNew(share+c.rest()*c.position(v), v, inclusive)
 }
 
 // position returns the fraction of the histogram that lies below v.

@@ -32,13 +32,33 @@ func valueBytes(lists ...[]types.Datum) (bytes int64) {
 	return bytes
 }
 
+// unpackedBytes returns the memory that some packed values take in addition once they are unpacked. p may be nil.
+func (p *Packing) unpackedBytes(count int) int64 {
+	if p == nil {
+		return 0
+	}
+	return p.Bytes * int64(count)
+}
+
+func (c *Column) valueBytes() int64 {
+	return valueBytes(c.Common, c.Bounds) + c.packing.unpackedBytes(len(c.Common)+len(c.Bounds))
+}
+
+func (g *Group) valueBytes() int64 {
+	bytes := valueBytes(g.Common...)
+	for _, p := range g.packings {
+		bytes += p.unpackedBytes(len(g.Common))
+	}
+	return bytes
+}
+
 // measure returns the value of t.Bytes.
 func (t *Table) measure() (bytes int64) {
 	for _, c := range t.Columns {
-		bytes += headerBytes + valueBytes(c.Common, c.Bounds)
+		bytes += headerBytes + c.valueBytes()
 	}
 	for _, g := range t.Groups {
-		bytes += headerBytes + valueBytes(g.Common...)
+		bytes += headerBytes + g.valueBytes()
 	}
 	return bytes
 }
@@ -55,14 +75,14 @@ func (t *Table) Bounded() *Table {
 	n.Columns, n.Groups = slices.Clone(t.Columns), slices.Clone(t.Groups)
 	for i, original := range t.Columns {
 		c := *original
-		for valueBytes(c.Common, c.Bounds) > share {
+		for c.valueBytes() > share {
 			c.Common, c.Shares, c.Bounds = firstHalf(c.Common), firstHalf(c.Shares), coarser(c.Bounds)
 		}
 		n.Columns[i] = &c
 	}
 	for i, original := range t.Groups {
 		g := *original
-		for valueBytes(g.Common...) > share {
+		for g.valueBytes() > share {
 			g.Common, g.Shares = firstHalf(g.Common), firstHalf(g.Shares)
 		}
 		n.Groups[i] = &g

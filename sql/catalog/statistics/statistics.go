@@ -10,9 +10,11 @@ package statistics
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
+	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -29,6 +31,11 @@ type Table struct {
 	Groups  []*Group  `json:"groups,omitempty"`
 	// Bytes is the estimated memory of Columns and Groups. Bounded sets it.
 	Bytes int64 `json:"bytes,omitempty"`
+	// Added is the number of rows inserted since the analysis, for which Grown has allowed.
+	Added int64 `json:"-"`
+
+	// unpacked, unless it is nil, remembers the last result of Unpacked.
+	unpacked *atomic.Pointer[unpackedTable]
 }
 
 // Column holds the statistics of a column. Its shares are fractions of all rows, including those with NULL.
@@ -48,6 +55,9 @@ type Column struct {
 	Bounds []types.Datum
 	// Correlation is the correlation between the order of the values and that of the rows, from -1 to 1.
 	Correlation float64
+
+	packing *Packing // nil unless the values are packed
+	growth  growth
 }
 
 // Group holds the multi-column statistics of a set of columns.
@@ -64,6 +74,8 @@ type Group struct {
 	// Dependencies has, for each column, the share of the rows in which the other columns determine its value. It is
 	// collected only on request.
 	Dependencies []float64
+
+	packings []*Packing // nil, or has an entry for each column, which is nil unless its values are packed
 }
 
 // HasLargeValues reports whether any analyzed value is stored out of line. t may be nil.
@@ -127,7 +139,7 @@ func (t *Table) MergeWithEarlier(earlier *Table) *Table {
 // fraction of the rows are scaled proportionally.
 func (t *Table) WithRows(rows float64) *Table {
 	n := *t
-	n.Rows = rows
+	n.Rows, n.unpacked = rows, nil
 	if t.Rows < 1 || rows == t.Rows {
 		return &n
 	}
@@ -169,6 +181,7 @@ type storedColumn struct {
 	Shares      []float64 `json:"shares,omitempty"`
 	Bounds      [][]byte  `json:"bounds,omitempty"`
 	Correlation float64   `json:"correlation,omitempty"`
+	Packing     *Packing  `json:"packing,omitempty"`
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -177,7 +190,7 @@ func (c *Column) MarshalJSON() ([]byte, error) {
 		ID: c.ID, OID: c.Type.OID, Typmod: c.Type.Typmod, NullShare: c.NullShare, Width: c.Width, Distinct: c.Distinct,
 		LargeShare: c.LargeShare,
 		Common:     storeValues(c.Type, c.Common), Shares: c.Shares, Bounds: storeValues(c.Type, c.Bounds),
-		Correlation: c.Correlation,
+		Correlation: c.Correlation, Packing: c.packing,
 	})
 }
 
@@ -197,16 +210,19 @@ func (c *Column) UnmarshalJSON(b []byte) error {
 	*c = Column{
 		ID: s.ID, Type: t, NullShare: s.NullShare, Width: s.Width, Distinct: s.Distinct, Shares: s.Shares,
 		LargeShare:  s.LargeShare,
-		Correlation: s.Correlation,
+		Correlation: s.Correlation, packing: s.Packing,
+	}
+	if len(s.Common) != len(s.Shares) {
+		return fmt.Errorf("%d common values with %d shares", len(s.Common), len(s.Shares))
 	}
 	var err error
-	if c.Common, err = loadValues(t, s.Common); err != nil {
-		return err
+	c.Common, err = loadValues(t, s.Common)
+	if err == nil {
+		c.Bounds, err = loadValues(t, s.Bounds)
 	}
-	if len(c.Common) != len(c.Shares) {
-		return fmt.Errorf("%d common values with %d shares", len(c.Common), len(c.Shares))
+	if errors.Is(err, errUnreadable) {
+		c.Common, c.Shares, c.Bounds, err = nil, nil, nil, nil
 	}
-	c.Bounds, err = loadValues(t, s.Bounds)
 	return err
 }
 
@@ -219,11 +235,14 @@ type storedGroup struct {
 	Common       [][][]byte `json:"common,omitempty"`
 	Shares       []float64  `json:"shares,omitempty"`
 	Dependencies []float64  `json:"dependencies,omitempty"`
+	Packings     []*Packing `json:"packings,omitempty"`
 }
 
 // MarshalJSON implements json.Marshaler.
 func (g *Group) MarshalJSON() ([]byte, error) {
-	s := storedGroup{Columns: g.Columns, Distinct: g.Distinct, Shares: g.Shares, Dependencies: g.Dependencies}
+	s := storedGroup{
+		Columns: g.Columns, Distinct: g.Distinct, Shares: g.Shares, Dependencies: g.Dependencies, Packings: g.packings,
+	}
 	for i, t := range g.Types {
 		s.Types = append(s.Types, t.OID)
 		if len(g.Common) > 0 {
@@ -243,7 +262,12 @@ func (g *Group) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return err
 	}
-	*g = Group{Columns: s.Columns, Distinct: s.Distinct, Shares: s.Shares, Dependencies: s.Dependencies}
+	*g = Group{
+		Columns: s.Columns, Distinct: s.Distinct, Shares: s.Shares, Dependencies: s.Dependencies, packings: s.Packings,
+	}
+	if s.Packings != nil && len(s.Packings) != len(s.Columns) {
+		return fmt.Errorf("%d columns with %d packings", len(s.Columns), len(s.Packings))
+	}
 	if len(s.Types) != len(s.Columns) || (len(s.Common) > 0 && len(s.Common) != len(s.Columns)) {
 		return fmt.Errorf("%d columns of %d types with values of %d", len(s.Columns), len(s.Types), len(s.Common))
 	}
@@ -260,6 +284,10 @@ func (g *Group) UnmarshalJSON(b []byte) error {
 	g.Common = make([][]types.Datum, len(s.Shares))
 	for i := range s.Common {
 		values, err := loadValues(g.Types[i], s.Common[i])
+		if errors.Is(err, errUnreadable) {
+			g.Common, g.Shares = nil, nil
+			return nil
+		}
 		if err != nil {
 			return err
 		}
@@ -294,6 +322,10 @@ func storeValues(t *types.T, values []types.Datum) [][]byte {
 	return stored
 }
 
+// errUnreadable is the error for a stored text that is not a value of its type outside a session. Release 0.1.0 stored
+// such texts for arrays of object identifiers.
+var errUnreadable = errors.New("unreadable value")
+
 func loadValues(t *types.T, stored [][]byte) ([]types.Datum, error) {
 	values := make([]types.Datum, len(stored))
 	for i, b := range stored {
@@ -313,7 +345,7 @@ func loadValues(t *types.T, stored [][]byte) ([]types.Datum, error) {
 		default:
 			d, err := types.Parse(&types.Context{}, t.WithTypmod(-1), string(b))
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("%w: %w", errUnreadable, err)
 			}
 			values[i] = d
 		}

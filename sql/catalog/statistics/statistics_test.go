@@ -113,6 +113,17 @@ func TestStored(t *testing.T) {
 	}
 }
 
+// TestUnreadableValues checks that the statistics that release 0.1.0 stored for regrole[] do not make a table unusable.
+func TestUnreadableValues(t *testing.T) {
+	stored, _ := json.Marshal(storedColumn{
+		OID: types.ArrayTypeOf(types.Regrole).OID, Typmod: -1, Distinct: 2, Bounds: [][]byte{[]byte("{postgres}")},
+	})
+	var c Column
+	if err := json.Unmarshal(stored, &c); err != nil || c.Distinct != 2 || c.Bounds != nil {
+		t.Errorf("%+v, %v", c, err)
+	}
+}
+
 func TestEqualPairs(t *testing.T) {
 	even := &Column{ID: 1, Type: types.Int4, Distinct: 1000}
 	skewed := &Column{

@@ -242,7 +242,8 @@ func (o *optimizer) multiColumnSelectivity(list []*restriction) (selectivity flo
 		}
 		covered := func(r *restriction) bool {
 			m := &o.Metadata[r.column-1]
-			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
+			at := slices.Index(g.Columns, uint32(m.Attribute))
+			return o.statistics[m.Table] == s && at >= 0 && g.Types[at].OID == m.Type.OID &&
 				r.use() <= o.allowedUse(r.column) && o.columnStatistics(r.column, r.use()) != nil && o.isPredictable(r)
 		}
 		rest := slices.DeleteFunc(slices.Clone(list), covered)

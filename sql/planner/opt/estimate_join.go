@@ -119,9 +119,14 @@ func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []pla
 func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar) float64 {
 	r := right.Estimated().Rows
 	outer := plan.ColumnSetOf(left.Output()...)
+	for _, e := range o.expressions {
+		if plan.ColumnsOf(e.value).Intersects(outer) {
+			outer.Add(e.column)
+		}
+	}
 	selectivity, rest := 1.0, []plan.Scalar(nil)
 	for _, c := range on {
-		a, b, ok := o.columnPair(c)
+		a, b, ok := o.columnPair(o.withAnalyzedColumns(c))
 		if ok && !outer.Has(a) {
 			a, b = b, a
 		}

@@ -11,7 +11,9 @@ import (
 
 // sameOrder reports whether values of two types can be compared with each other without conversion.
 func sameOrder(a, b *types.T) bool {
-	return a.OID == b.OID || (plan.IsText(a) && plan.IsText(b)) || (plan.IsInteger(a) && plan.IsInteger(b))
+	both := func(is func(*types.T) bool) bool { return is(a) && is(b) }
+	isNetwork := func(t *types.T) bool { return t.OID == types.InetOID || t.OID == types.CidrOID }
+	return a.OID == b.OID || both(plan.IsText) || both(plan.IsInteger) || both(isNetwork)
 }
 
 // predictedValue returns the value that an expression will probably have during execution, and false if that cannot be
@@ -43,6 +45,8 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		if e.Index <= len(o.options.Values) {
 			return &plan.Constant{Value: o.options.Values[e.Index-1], T: e.T}
 		}
+	case *plan.DomainValue: // The statement fails unless the value satisfies the constraints.
+		return e.Input
 	case *plan.Call:
 		f := e.Function
 		harmless := (f.IsOperator() && f.Routine == nil) || f.Meaning == types.Now || f.Has(types.ReadsOnlySettings)

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -16,12 +17,12 @@ import (
 var statisticsTables = map[string]systemtable.Definition{
 	"pg_stats": {
 		Columns: "schemaname tablename attname " + columnStatisticsColumns,
-		Lookups: "tablename", Schema: "schemaname", Rows: statsRows,
+		Lookups: "tablename", Schema: "schemaname", Rows: eachAttribute(emitStats),
 	},
 	"pg_statistic": {
 		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1
 			stakind2 stavalues2 stakind3 stanumbers3`,
-		Lookups: "starelid", Rows: statisticRows,
+		Lookups: "starelid", Rows: eachAttribute(emitStatistic),
 	},
 	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
@@ -64,23 +65,64 @@ func readableStatistics(s *systemtable.Scan, t *catalog.Table) (*statistics.Tabl
 	return readable, nil
 }
 
-// eachColumn calls f for each visible column that has statistics, until f returns false.
-func eachColumn(
-	s *systemtable.Scan, tables []*catalog.Table,
-	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
-) error {
-	for _, t := range tables {
-		known, err := readableStatistics(s, t)
+// analyzedAttribute is a column of a table, or an expression among the keys of an index, with its statistics.
+type analyzedAttribute struct {
+	*statistics.Column
+	table *catalog.Table
+	known *statistics.Table
+	// relation and relationName identify the table or the index, and number and name its attribute.
+	relation           catalog.ID
+	number             int64
+	relationName, name string
+}
+
+// eachAttribute returns a Definition.Rows that calls emit for each attribute that has statistics, until that returns
+// false.
+func eachAttribute(emit func(*systemtable.Scan, *analyzedAttribute) bool) func(*systemtable.Scan) error {
+	return func(s *systemtable.Scan) error {
+		tables, err := s.Tables()
 		if err != nil {
 			return err
 		}
-		for _, c := range t.VisibleColumns() {
-			if k := known.Column(uint32(c.ID)); k != nil && k.Type.OID == c.Type.OID && !f(t, c, known, k) {
-				return nil
+		for _, t := range tables {
+			known, err := readableStatistics(s, t)
+			if err != nil {
+				return err
+			}
+			for _, a := range analyzedAttributes(t, known) {
+				if !emit(s, a) {
+					return nil
+				}
+			}
+		}
+		return nil
+	}
+}
+
+func analyzedAttributes(t *catalog.Table, known *statistics.Table) (all []*analyzedAttribute) {
+	add := func(c *catalog.Column, a analyzedAttribute) {
+		a.Column, a.table, a.known = known.Column(uint32(c.ID)), t, known
+		if a.Column != nil && a.Type.OID == c.Type.OID {
+			all = append(all, &a)
+		}
+	}
+	for _, c := range t.VisibleColumns() {
+		number := int64(t.AttributeNumber(c.ID))
+		add(c, analyzedAttribute{relation: t.ID, relationName: t.Name, number: number, name: c.Name})
+	}
+	expressions := t.AnalyzedExpressions()
+	for _, ix := range t.PublicIndexes() {
+		for i, key := range ix.Columns {
+			c := t.Column(key.Column)
+			at := slices.IndexFunc(expressions, func(e *catalog.Column) bool { return e.Computed == c.Computed })
+			if at >= 0 && ix.Predicate == 0 && expressions[at].Type != nil && !t.IsPartitioned() {
+				add(expressions[at], analyzedAttribute{
+					relation: ix.OID, relationName: ix.Name, number: int64(i + 1), name: cmp.Or(key.Name, c.Name),
+				})
 			}
 		}
 	}
-	return nil
+	return all
 }
 
 const columnStatisticsColumns = `inherited null_frac avg_width n_distinct most_common_vals most_common_freqs
@@ -93,7 +135,7 @@ func columnStatistics(t *catalog.Table, known *statistics.Table, c *statistics.C
 	}
 	return []types.Datum{
 		types.Bool(t.IsPartitioned()), types.Float(c.NullShare), types.Int(int64(math.Round(c.Width))),
-		distinctShown(known, c), textsOf(c.Type, c.Common), numbersOf(c.Shares), textsOf(c.Type, c.Bounds),
+		distinctShown(known, c), textsOf(c.Type, c.Common), numbersOf(c.Shares), textsOf(c.Type, boundsShown(c)),
 		types.Float(c.Correlation),
 	}
 }
@@ -130,16 +172,9 @@ func numbersOf(numbers []float64) types.Datum {
 	return types.ArrayOf(types.NewArray(types.Float4, elements))
 }
 
-func statsRows(s *systemtable.Scan) error {
-	all, err := s.Tables()
-	if err != nil {
-		return err
-	}
-	return eachColumn(s, all,
-		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-			names := []types.Datum{s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name)}
-			return s.Emit(append(names, columnStatistics(t, known, k)...)...)
-		})
+func emitStats(s *systemtable.Scan, a *analyzedAttribute) bool {
+	names := []types.Datum{s.SchemaName(a.table.Schema), types.String(a.relationName), types.String(a.name)}
+	return s.Emit(append(names, columnStatistics(a.table, a.known, a.Column)...)...)
 }
 
 // The values of pg_statistic.stakindN.
@@ -149,20 +184,21 @@ const (
 	correlationKind = 3
 )
 
-func statisticRows(s *systemtable.Scan) error {
-	all, err := s.Tables()
-	if err != nil {
-		return err
+func emitStatistic(s *systemtable.Scan, a *analyzedAttribute) bool {
+	bounds := boundsShown(a.Column)
+	return s.Emit(systemtable.ID(a.relation), types.Int(a.number), types.Bool(a.table.IsPartitioned()),
+		types.Float(a.NullShare), types.Int(int64(math.Round(a.Width))), distinctShown(a.known, a.Column),
+		slotKind(commonKind, a.Common), numbersOf(a.Shares), textsOf(a.Type, a.Common),
+		slotKind(histogramKind, bounds), textsOf(a.Type, bounds), types.Int(correlationKind),
+		numbersOf([]float64{a.Correlation}))
+}
+
+// boundsShown returns the histogram of a column, or nil if its type has no order in SQL.
+func boundsShown(c *statistics.Column) []types.Datum {
+	if !c.Type.HasOrder() {
+		return nil
 	}
-	return eachColumn(s, all,
-		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))),
-				types.Bool(t.IsPartitioned()),
-				types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
-				slotKind(commonKind, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Common),
-				slotKind(histogramKind, k.Bounds), textsOf(k.Type, k.Bounds), types.Int(correlationKind),
-				numbersOf([]float64{k.Correlation}))
-		})
+	return c.Bounds
 }
 
 // slotKind returns the kind of a slot of pg_statistic, or 0 if the slot is unused because it has no values.

@@ -68,7 +68,16 @@ type Request struct {
 func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	a := &analysis{request: r, account: limit.Account{Budget: r.Memory, Allowance: pageBytes}}
 	defer a.account.Clear()
-	options := a.options()
+	s, err := a.run(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.Pack(rowenc.AppendValue)
+	return s, nil
+}
+
+func (a *analysis) run(ctx context.Context) (*statistics.Table, error) {
+	r, options := a.request, a.options()
 	if r.Table.IsPartitioned() {
 		return a.readPartitions(ctx, options)
 	}
@@ -94,6 +103,9 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	a.collector = statistics.NewCollector(options)
 	rows, read, err := a.readParts(ctx, parts)
 	if err != nil {
+		return nil, err
+	}
+	if err := a.readEdges(ctx, span); err != nil {
 		return nil, err
 	}
 	return a.collector.Finish(math.Round(rows), min(1, read/float64(max(size, 1)))), nil
@@ -139,6 +151,34 @@ func (a *analysis) readParts(ctx context.Context, parts []txn.Part) (rows, read 
 	return rows, read, nil
 }
 
+// readEdges passes the first and the last row of a span to the collector.
+func (a *analysis) readEdges(ctx context.Context, span kvpb.Span) error {
+	for _, request := range []kvpb.Request{{Kind: kvpb.Scan}, {Kind: kvpb.ReverseScan}} {
+		request.Key, request.EndKey = span.Key, span.EndKey
+		responses, err := a.request.Read(ctx, &txn.Batch{Requests: []kvpb.Request{request}, MaxKeys: 1})
+		if err != nil || len(responses[0].Rows) == 0 {
+			return err
+		}
+		if err := a.decodeFirst(responses[0].Rows); err != nil {
+			return err
+		}
+		a.collector.AddEdge(a.row, a.largeBytes)
+	}
+	return nil
+}
+
+// decodeFirst sets a.row and a.largeBytes from the first of some rows.
+func (a *analysis) decodeFirst(rows []kvpb.KeyValue) error {
+	for n := range a.row {
+		a.row[n] = types.DNull
+	}
+	err := a.decoder.DecodeInline(rows[0].Key, rows[0].Value, a.row, a.largeBytes)
+	if err != nil || a.expressions == nil {
+		return err
+	}
+	return a.expressions.readFirst(rows, a.row[len(a.row)-len(a.expressions.IDs):])
+}
+
 // analysis is the state of one call of Run.
 type analysis struct {
 	request     *Request
@@ -179,16 +219,8 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 		}
 		for i := range responses[0].Rows {
 			kv := &responses[0].Rows[i]
-			for n := range a.row {
-				a.row[n] = types.DNull
-			}
-			if err := a.decoder.DecodeInline(kv.Key, kv.Value, a.row, a.largeBytes); err != nil {
+			if err := a.decodeFirst(responses[0].Rows[i:]); err != nil {
 				return false, err
-			}
-			if e := a.expressions; e != nil {
-				if err := e.readFirst(responses[0].Rows[i:], a.row[len(a.row)-len(e.IDs):]); err != nil {
-					return false, err
-				}
 			}
 			a.collector.Add(a.row, len(kv.Key)+len(kv.Value), a.largeBytes)
 			readBytes += len(kv.Key) + len(kv.Value)
@@ -206,10 +238,13 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 	}
 }
 
-// HasOrder reports whether the values of an expression's type can be sorted and kept in statistics.
-func HasOrder(t *types.T) bool {
-	return catalog.ID(t.OID) < catalog.FirstUserID && t.OID != types.JSONOID && t.OID != types.XMLOID &&
-		t.Family != types.TupleFamily && (t.Elem == nil || HasOrder(t.Elem))
+// columnOptions returns the options for a column or an expression. The values of a type without an equality are sampled
+// too, because the planner evaluates conditions on them, except for the texts of documents.
+func columnOptions(id catalog.ColumnID, t *types.T, target int) statistics.ColumnOptions {
+	if t.OID == types.JSONOID || t.OID == types.XMLOID {
+		target = 0
+	}
+	return statistics.ColumnOptions{ID: uint32(id), Type: t, Target: target}
 }
 
 // options selects the columns and the column sets to analyze.
@@ -224,9 +259,6 @@ func (a *analysis) options() statistics.Options {
 		if len(a.request.Columns) > 0 && !slices.Contains(a.request.Columns, c.ID) {
 			continue
 		}
-		if catalog.ID(c.Type.OID) >= catalog.FirstUserID {
-			continue // a user-defined type could be dropped while statistics still hold its values
-		}
 		target := a.request.Target
 		if c.StatisticsTarget != nil {
 			target = int(*c.StatisticsTarget)
@@ -234,15 +266,11 @@ func (a *analysis) options() statistics.Options {
 				continue
 			}
 		}
-		if c.Type.OID == types.JSONOID || c.Type.OID == types.XMLOID {
-			target = 0 // the type has no ordering
-		}
-		o.Columns = append(o.Columns, statistics.ColumnOptions{ID: uint32(c.ID), Type: c.Type, Target: target})
+		o.Columns = append(o.Columns, columnOptions(c.ID, c.Type, target))
 	}
 	for i := 0; a.request.Expressions != nil && i < len(a.request.Expressions.IDs); i++ {
 		e := a.request.Expressions
-		o.Columns = append(o.Columns,
-			statistics.ColumnOptions{ID: uint32(e.IDs[i]), Type: e.Types[i], Target: a.request.Target})
+		o.Columns = append(o.Columns, columnOptions(e.IDs[i], e.Types[i], a.request.Target))
 	}
 	for i := range t.Statistics {
 		a.addStatisticsObject(&o, &t.Statistics[i])

@@ -28,6 +28,7 @@ import (
 	"github.com/cairndb/cairn/sql/gateway/admission"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
@@ -76,7 +77,7 @@ func StartThrough(t testing.TB, wrap func(kv.Sender) kv.Sender) *Node {
 		Sender: wrap(store.Router), Clock: store.Clock, Node: 1, Logger: logger, ClockPeers: noPeers,
 	})
 	t.Cleanup(db.Close)
-	schema := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: logger})
+	schema := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: logger, DecodeValue: rowenc.DecodeValue})
 	registry := jobs.NewRegistry(jobs.Config{DB: db, Node: 1, Logger: logger})
 	schemachange.RegisterJobs(registry, db, schema)
 	must(db.Run(t.Context(), txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
