@@ -263,6 +263,7 @@ func TestExpressionStatistics(t *testing.T) {
 	} {
 		expectEstimate(t, c, "SELECT * FROM doc WHERE "+condition, 1.5)
 	}
-	sqltest.Script(t, c, `SELECT attname, most_common_vals FROM pg_stats WHERE tablename = 'doc_state' -> (expr,{done,open})
+	sqltest.Script(t, c, `
+		SELECT attname, most_common_vals FROM pg_stats WHERE tablename = 'doc_state' -> (expr,{done,open})
 		SELECT staattnum, stadistinct FROM pg_statistic WHERE starelid = 'doc_state'::regclass -> (1,2)`)
 }

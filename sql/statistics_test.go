@@ -35,18 +35,18 @@ func runEach(t *testing.T, c *pgx.Conn, statements ...string) {
 }
 
 // literals has at least two values of each type that is not an array.
-const literals = `1|0|a|b|2000-01-01|2001-01-01|01:00|02:00|10.0.0.0/8|11.0.0.0/8|0/1|0/2|(1,1)|(2,2)|[1,2)|[2,3)|` +
-	`{[1,2)}|{[2,3)}|[2000-01-01,)|{[2000-01-01,)}|empty|{}|{a}|{b}|[1]|[2]|{1:1}/2|{1:2}/2|a=>1|b=>1|$|$.a|1:2:|1:3:|` +
+const literals = `1|0|a|b|2000-01-01|2001-01-01|01:00|02:00|0/1|0/2|(1,1)|(2,2)|[1,2)|[2,3)|` +
+	`{[1,2)}|{[2,3)}|[2000-01-01,)|{[2000-01-01,)}|empty|{}|{a}|{b}|[1]|[2]|{1:1}/2|{1:2}/2|a=>1|b=>1|$|$.a|` +
 	`00:00:00:00:00:01|00:00:00:00:00:02|00000000000000000000000000000001|00000000000000000000000000000002|` +
 	`((0,0),(1,1))|((0,0),(2,1))|<(0,0),1>|<(0,0),2>|=r/postgres|=w/postgres|[a,b)|{[a,b)}|(a,{b})|(b,{})|` +
 	`POINT(1 1)|POINT(2 2)|BOX(0 0,1 1)|BOX(0 0,2 2)|BOX3D(0 0 0,1 1 1)|BOX3D(0 0 0,2 2 2)|SPHEROID["a",9,3]|` +
 	`SPHEROID["a",8,3]|978-0-393-04002-9|978-3-16-148410-0|1436-4522|0317-8471|M-1234-5678-5|M-2306-7118-7|` +
-	`220356483481|036000291452|(6378168)|(-6378168)`
+	`1:2:|1:3:|10.0.0.0/8|11.0.0.0/8|220356483481|036000291452|(6378168)|(-6378168)`
 
 const userTypes = `CREATE TYPE letter AS ENUM ('b', 'a'); CREATE DOMAIN vowel AS letter; CREATE DOMAIN number AS int;
-	CREATE DOMAIN word AS letter[]; CREATE TYPE letters AS RANGE (subtype = text); CREATE TYPE pair AS (x int, y numeric);
+	CREATE DOMAIN word AS letter[]; CREATE TYPE letters AS RANGE (subtype = text);
 	CREATE TYPE nested AS (head letter, tail letter[]); CREATE TYPE opaque AS (x json, y int);
-	CREATE TABLE line_of (x text COLLATE "en-x-icu", y int)`
+	CREATE TABLE line_of (x text COLLATE "en-x-icu", y int); CREATE TYPE pair AS (x int, y numeric)`
 
 // TestEachTypeHasStatistics analyzes a skewed column of each type and of its arrays, including those of extensions and
 // each kind of user-defined type.
@@ -118,7 +118,7 @@ func TestStatisticsFollowTheirTypes(t *testing.T) {
 	} {
 		expectEstimate(t, c, "SELECT FROM job WHERE "+condition, 1.2)
 	}
-	const shown = "SELECT attname, most_common_vals, histogram_bounds[1] FROM pg_stats WHERE attname IN ('phase', 'step')"
+	const shown = "SELECT attname, most_common_vals, histogram_bounds[1] FROM pg_stats WHERE attname ~ 'phase|step'"
 	sqltest.Script(t, c, shown+` AND tablename = 'job' -> (phase,{over,new},NULL;step,NULL,(new,1))
 		SELECT most_common_vals FROM pg_stats WHERE tablename = 'job_step' -> ({over,new})
 		SELECT most_common_vals FROM pg_stats_ext -> ({{over,f},{new,t}})

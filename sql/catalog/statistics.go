@@ -101,7 +101,10 @@ func (c *statisticsCache) noteGrowth(id ID, g growth) {
 	}
 	c.unstored[id] = u
 	s := c.known[id]
-	if s != nil && s.At != 0 && u.inserted >= statistics.MinGrowth && statistics.HasOutgrown(s.Added, s.Added+u.unseen) {
+	if s == nil || s.At == 0 || u.inserted < statistics.MinGrowth {
+		return
+	}
+	if statistics.HasOutgrown(s.Added, s.Added+u.unseen) {
 		c.outdateLocked(id)
 		c.epoch.Add(1)
 	}

@@ -26,7 +26,8 @@ func compileExpressions(ctx context.Context, s feature.Maintenance, t *catalog.T
 		if err != nil {
 			return nil, err
 		}
-		if !value.Type().IsPseudo() && !plan.IsVolatile(value) && !slices.ContainsFunc(uses, catalog.ColumnID.IsSystem) {
+		if !value.Type().IsPseudo() && !plan.IsVolatile(value) &&
+			!slices.ContainsFunc(uses, catalog.ColumnID.IsSystem) {
 			values, e.IDs, e.Types = append(values, value), append(e.IDs, c.ID), append(e.Types, value.Type())
 			e.Uses = append(e.Uses, uses...)
 		}

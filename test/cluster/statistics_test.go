@@ -2,7 +2,30 @@
 
 package cluster
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
+)
+
+// TestGrowthReachesAllNodes checks that estimates allow for the rows that another node has inserted, although they are
+// too few for a new analysis.
+func TestGrowthReachesAllNodes(t *testing.T) {
+	t.Parallel()
+	c := StartCluster(t, 3)
+	writer, reader := c.Nodes[0].Connect(t), c.Nodes[1].Connect(t)
+	sqltest.Rows(t, writer, "CREATE TABLE t (id int PRIMARY KEY) WITH (autovacuum_enabled = false)")
+	sqltest.Rows(t, writer, "INSERT INTO t SELECT generate_series(1, 20000)")
+	sqltest.Rows(t, writer, "ANALYZE t")
+	expects := func(rows string) func() bool {
+		return func() bool { return strings.Contains(sqltest.Rows(t, reader, "EXPLAIN TABLE t"), "rows="+rows+" ") }
+	}
+	wait.Until(t, "the reader has the statistics", expects("20000"))
+	sqltest.Rows(t, writer, "INSERT INTO t SELECT generate_series(20001, 21500)")
+	wait.Until(t, "the reader knows of the new rows", expects("21500"))
+}
 
 // TestScansAreCountedOnAllNodes checks that the statistics views add up the scans that each node has started.
 func TestScansAreCountedOnAllNodes(t *testing.T) {

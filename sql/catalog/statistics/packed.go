@@ -121,13 +121,13 @@ func (t *Table) Unpacked(
 		return of
 	}
 	for _, c := range t.Columns {
-		if c = c.unpacked(unpack); c != nil {
-			n.Columns = append(n.Columns, c)
+		if usable := c.unpacked(unpack); usable != nil {
+			n.Columns = append(n.Columns, usable)
 		}
 	}
 	for _, g := range t.Groups {
-		if g = g.unpacked(unpack); g != nil {
-			n.Groups = append(n.Groups, g)
+		if usable := g.unpacked(unpack); usable != nil {
+			n.Groups = append(n.Groups, usable)
 		}
 	}
 	if t.unpacked != nil {

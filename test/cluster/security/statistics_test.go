@@ -26,6 +26,7 @@ const hiddenValues = `text|ap_le|pear
 	inet|10.0.0.0/8|11.0.0.0/8
 	tsvector|apple|pear
 	citext|apple|pear
+	fruit|apple|pear
 	ltree|a.b|c.d
 	hstore|a=>1|b=>2
 	geometry|POINT(1 1)|POINT(9 9)`
@@ -53,12 +54,13 @@ func TestEstimatesIgnoreHiddenValues(t *testing.T) {
 	r := &rightsRun{node: cluster.StartCluster(t, 1).Nodes[0]}
 	root := r.node.Connect(t)
 	r.run(t, root, `CREATE ROLE keeper LOGIN; CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE EXTENSION hstore;
-		CREATE EXTENSION pg_trgm; CREATE EXTENSION postgis`)
+		CREATE EXTENSION pg_trgm; CREATE EXTENSION postgis; CREATE TYPE fruit AS ENUM ('apple', 'pear')`)
 	columns := "n"
 	conditions := []string{
 		"c_text LIKE 'a%'", "upper(c_text) ~ 'A'", "reverse(c_text) < 'f'", "ascii(c_text) = 97", "c_int4 % 2 = 0",
 		"(c_text < 'b') IS TRUE", "c_text < ANY ('{b}')", "c_text < 'b' AND c_numeric = 1", "c_tsvector @@ 'apple'",
 		"c_numeric IN (1, 3)", "c_jsonb ? 'a'", "st_dwithin(c_geometry, 'POINT(1 1)', 1)",
+		"c_fruit = 'apple'", "c_fruit < 'pear'", "c_fruit::text = 'apple'",
 	}
 	for line := range strings.Lines(hiddenValues) {
 		f := strings.Split(strings.TrimSpace(line), "|")
