@@ -145,7 +145,8 @@ func TestLongValuesInStatistics(t *testing.T) {
 // TestEstimatesAfterGrowth checks the estimates for rows that have been inserted since the last analysis.
 func TestEstimatesAfterGrowth(t *testing.T) {
 	const create = `CREATE TABLE event (id int PRIMARY KEY, at timestamp, day date, seen timestamptz, countdown numeric,
-		owner int, state text) WITH (autovacuum_enabled = false)`
+		owner int, state text, local timestamp GENERATED ALWAYS AS (seen AT TIME ZONE 'UTC') STORED)
+		WITH (autovacuum_enabled = false)`
 	insert := func(from, to int) string {
 		return fmt.Sprintf(`INSERT INTO event SELECT i, at, at, now() - (11000 - i) * interval '10 min', -i, i %% 50,
 			CASE WHEN i > 10900 THEN 'new' ELSE 'done' END
@@ -161,6 +162,7 @@ func TestEstimatesAfterGrowth(t *testing.T) {
 			"at > '2024-03-13'", "at >= date '2024-03-12' AND at < date '2024-03-13'", "countdown < -10500",
 			"seen > now() - interval '3 days'", "seen >= current_date - 4", "seen < now() - interval '30 days'",
 			"seen >= date_trunc('day', now()) - interval '4 days'", "owner < 10", "owner = 7", "state = 'done'",
+			"local > now() - interval '3 days'",
 		} {
 			expectEstimate(t, c, "SELECT FROM event WHERE "+condition, 1.5)
 		}

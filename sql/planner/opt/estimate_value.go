@@ -45,6 +45,8 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		if e.Index <= len(o.options.Values) {
 			return &plan.Constant{Value: o.options.Values[e.Index-1], T: e.T}
 		}
+	case *plan.Extremum:
+		return predictExtremum(e)
 	case *plan.DomainValue: // The statement fails unless the value satisfies the constraints.
 		return e.Input
 	case *plan.Call:
@@ -73,6 +75,22 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 		}
 	}
 	return x
+}
+
+// predictExtremum evaluates GREATEST or LEAST if all arguments are constants. Such an expression is the bound for
+// comparing a column without a time zone with now(). See compareInKeyType.
+func predictExtremum(e *plan.Extremum) plan.Scalar {
+	if !plan.AllConstant(e.Arguments) {
+		return e
+	}
+	result := types.DNull
+	for _, a := range e.Arguments {
+		v := a.(*plan.Constant).Value
+		if !v.Null && (result.Null || (types.Compare(e.T, v, result) < 0) == e.Least) {
+			result = v
+		}
+	}
+	return &plan.Constant{Value: result, T: e.T}
 }
 
 // sampledSelectivity estimates a condition on one column by evaluating it for the column's most common values and
