@@ -22,6 +22,9 @@ func (t *Table) Memory() int64 {
 	return headerBytes + t.Bytes
 }
 
+// Memory returns the estimated bytes of a column's statistics.
+func (c *Column) Memory() int64 { return headerBytes + c.valueBytes() }
+
 // valueBytes returns the estimated memory of some lists of values.
 func valueBytes(lists ...[]types.Datum) (bytes int64) {
 	for _, values := range lists {
@@ -55,7 +58,7 @@ func (g *Group) valueBytes() int64 {
 // measure returns the value of t.Bytes.
 func (t *Table) measure() (bytes int64) {
 	for _, c := range t.Columns {
-		bytes += headerBytes + c.valueBytes()
+		bytes += c.Memory()
 	}
 	for _, g := range t.Groups {
 		bytes += headerBytes + g.valueBytes()
