@@ -61,7 +61,9 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	}
 	o.bindHints()
 	o.verify("bind", logical.Root)
-	root := o.normalize(logical.Root)
+	root := o.postponeItems(logical.Root, wanted)
+	o.verify("postpone items", root)
+	root = o.normalize(root)
 	o.verify("normalize", root)
 	root = o.push(root, nil)
 	o.verify("push", root)
@@ -73,7 +75,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	o.verify("search", logical.Plan.Root)
 	o.describePlan(logical.Plan)
-	logical.Plan.Root = o.postponeFetches(logical.Plan.Root)
+	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(logical.Plan.Root))
 	o.verify("postpone", logical.Plan.Root)
 	o.finishAssumptions()
 	return nil
@@ -130,6 +132,8 @@ type optimizer struct {
 	// hints is nil if the statement has none. shapes caches the results of shapeOf.
 	hints  *hinting
 	shapes map[plan.Node]*shape
+	// hasDeepOffset is set once bestForLimit has met a deep OFFSET.
+	hasDeepOffset bool
 	// plansMember is set by OptimizeMember.
 	plansMember bool
 }
