@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -163,11 +164,10 @@ func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lea
 		return nil
 	}
 	for pause := firstPause; ; pause = min(2*pause, 100*time.Millisecond) {
-		rows, err := m.leases(ctx)
+		rows, err := m.otherLeases(ctx)
 		if err != nil {
 			return err
 		}
-		rows = slices.DeleteFunc(rows, func(l lease) bool { return l.Node == int32(m.config.Node) })
 		if len(rows) == 0 {
 			m.aloneAt.Store(epoch)
 		}
@@ -189,17 +189,24 @@ func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lea
 
 // leases returns the leases that may still be in use, allowing for their nodes' clocks being behind. It omits a lease
 // only if that had expired at the timestamp of the read, which keeps the node from extending it (see refreshForLease).
-func (m *Manager) leases(ctx context.Context) (rows []lease, err error) {
+func (m *Manager) leases(ctx context.Context) ([]lease, error) { return m.leasesExcept(ctx, nil) }
+
+// otherLeases is leases without this node's own, which is costly to decode while a migration uses many old versions.
+func (m *Manager) otherLeases(ctx context.Context) ([]lease, error) {
+	return m.leasesExcept(ctx, leaseKey(m.config.Node))
+}
+
+func (m *Manager) leasesExcept(ctx context.Context, omitted []byte) (rows []lease, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "schema leases", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
-			rows, err = m.readLeases(ctx, t, keys.LeasePrefix)
+			rows, err = m.readLeases(ctx, t, keys.LeasePrefix, omitted)
 			return err
 		})
 	return rows, err
 }
 
-// readLeases is leases for the keys with a prefix.
-func (m *Manager) readLeases(ctx context.Context, t *txn.Txn, prefix []byte) (rows []lease, _ error) {
+// readLeases is leases for the keys with a prefix, except for one key, which may be nil.
+func (m *Manager) readLeases(ctx context.Context, t *txn.Txn, prefix, omitted []byte) (rows []lease, _ error) {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
 	})
@@ -208,6 +215,9 @@ func (m *Manager) readLeases(ctx context.Context, t *txn.Txn, prefix []byte) (ro
 	}
 	expired := min(m.now(), t.ReadTimestamp().WallTime) - int64(m.config.DB.Clock().MaxOffset())
 	for _, kv := range responses[0].Rows {
+		if bytes.Equal(kv.Key, omitted) {
+			continue
+		}
 		var l lease
 		if err := json.Unmarshal(kv.Value, &l); err != nil {
 			return nil, pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)

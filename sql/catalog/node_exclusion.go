@@ -34,7 +34,7 @@ func (m *Manager) ExcludedSince(ctx context.Context, node kvpb.NodeID) (since hl
 // Exclude excludes a node, unless it has a valid lease.
 func (m *Manager) Exclude(ctx context.Context, node kvpb.NodeID) error {
 	return m.config.DB.Run(ctx, txn.Options{Name: "node exclusion"}, func(ctx context.Context, t *txn.Txn) error {
-		leases, err := m.readLeases(ctx, t, leaseKey(node))
+		leases, err := m.readLeases(ctx, t, leaseKey(node), nil)
 		if err != nil || len(leases) > 0 {
 			return err
 		}

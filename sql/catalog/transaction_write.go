@@ -225,7 +225,7 @@ func (x *Transaction) readWithLock(ctx context.Context, ids []ID, lock kvpb.Lock
 	for i, id := range ids {
 		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id), Lock: lock}
 	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: requests, Latest: true})
+	responses, err := x.txn.Send(ctx, x.lockingBatch(requests))
 	if err != nil {
 		return nil, err
 	}
@@ -239,6 +239,15 @@ func (x *Transaction) readWithLock(ctx context.Context, ids []ID, lock kvpb.Lock
 		}
 	}
 	return all, nil
+}
+
+// lockingBatch returns the batch that reads and locks the newest versions of some descriptors or names. A serializable
+// transaction moves to their timestamps, but need not validate them when it moves again, because the locks keep them
+// from changing, and a savepoint that releases a lock also undoes the change that relied on it. Otherwise each table
+// that a migration locks would cost time in proportion to the number of earlier ones.
+func (x *Transaction) lockingBatch(requests []kvpb.Request) *txn.Batch {
+	isWeak := x.txn.Options().Isolation.IsWeak()
+	return &txn.Batch{Requests: requests, Latest: isWeak, Untracked: !isWeak}
 }
 
 // store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
@@ -373,7 +382,7 @@ func (x *Transaction) requireFree(ctx context.Context, d Descriptor, names []nam
 
 // ownersOf locks names and returns the ID of the owner of each, or 0 for a free name.
 func (x *Transaction) ownersOf(ctx context.Context, names []nameKey) ([]ID, error) {
-	batch := &txn.Batch{Latest: true}
+	batch := x.lockingBatch(nil)
 	owners := make([]ID, len(names))
 	var asked []int
 	for i, n := range names {

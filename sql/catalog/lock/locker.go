@@ -29,6 +29,8 @@ type Locker struct {
 	entries []entry  // guarded by mu
 	inline  [4]entry // the initial array of entries
 	wanted  Request  // guarded by mu; the lock that was requested last
+	// positions has the index of each entry once there are more than fewEntries. It is guarded by mu.
+	positions map[ID]int
 
 	wait    kvpb.WaitPolicy
 	timeout time.Duration
@@ -109,16 +111,36 @@ func (l *Locker) entryLocked(id ID) *entry {
 	if invariants.Enabled && l.mu.TryLock() {
 		invariants.Violated("the locks on relation %d are used without the mutex", id)
 	}
-	for i := range l.entries {
-		if l.entries[i].id == id {
-			return &l.entries[i]
-		}
+	if e := l.findLocked(id); e != nil {
+		return e
 	}
 	if l.entries == nil {
 		l.entries = l.inline[:0]
 	}
 	l.entries = append(l.entries, entry{id: id})
+	if l.positions == nil && len(l.entries) > fewEntries {
+		l.positions = map[ID]int{}
+	}
+	for i := len(l.positions); l.positions != nil && i < len(l.entries); i++ {
+		l.positions[l.entries[i].id] = i
+	}
 	return &l.entries[len(l.entries)-1]
+}
+
+// fewEntries is the number of entries up to which a linear search is faster than a map.
+const fewEntries = 16
+
+// findLocked returns the entry of a relation, or nil. The caller holds l.mu.
+func (l *Locker) findLocked(id ID) *entry {
+	if i, ok := l.positions[id]; ok {
+		return &l.entries[i]
+	}
+	for i := len(l.positions); i < len(l.entries); i++ {
+		if l.entries[i].id == id {
+			return &l.entries[i]
+		}
+	}
+	return nil
 }
 
 // update changes the entry of a relation. It is safe for concurrent use.
