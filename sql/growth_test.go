@@ -2,6 +2,7 @@ package sql_test
 
 import (
 	"fmt"
+	"math"
 	"runtime"
 	"strings"
 	"testing"
@@ -125,6 +126,44 @@ func TestGrowth(t *testing.T) {
 				t.Errorf("%s: the work grows faster than linearly", d.name)
 				break
 			}
+		}
+	}
+}
+
+// TestCatalogQueriesIgnoreOtherSchemas fails if a query about one schema or one kind of type allocates much more once
+// another schema has many tables.
+func TestCatalogQueriesIgnoreOtherSchemas(t *testing.T) {
+	tier.Integration(t)
+	queries := []string{
+		"SELECT typname FROM pg_type LEFT JOIN pg_range ON oid = rngtypid WHERE typtype IN ('r', 'e', 'd')",
+		"SELECT typname FROM pg_type WHERE typelem IN (16, 23)",
+		"SELECT typname, enumlabel FROM pg_type t JOIN pg_enum ON enumtypid = t.oid",
+		`SELECT attname FROM pg_constraint c JOIN pg_namespace n ON n.oid = connamespace
+			JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1] WHERE nspname = 'public'`,
+		"SELECT relname FROM pg_class WHERE relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = 'public')",
+		"SELECT relname FROM pg_class WHERE relnamespace IN (SELECT oid FROM pg_namespace WHERE nspname = 'public')",
+		"SELECT attname FROM pg_attribute WHERE attrelid = (SELECT oid FROM pg_class WHERE relname = 't')",
+		"SELECT * FROM information_schema.columns WHERE table_schema = 'public'",
+		"SELECT * FROM pg_indexes WHERE schemaname = current_schema()",
+	}
+	c := sqlscript.StartNode(t).Connect(t, "")
+	measure := func(query string) float64 {
+		least := math.Inf(1)
+		for range 10 {
+			_, bytes := allocated(func() { sqltest.Rows(t, c, query) })
+			least = min(least, bytes)
+		}
+		return least
+	}
+	sqltest.Rows(t, c, keyed+"CREATE SCHEMA other")
+	before := map[string]float64{}
+	for _, query := range queries {
+		before[query] = measure(query)
+	}
+	sqltest.Rows(t, c, expand("{;|CREATE TABLE other.t# (k int PRIMARY KEY)}", 1000))
+	for _, query := range queries {
+		if after := measure(query); after > 1.2*before[query] {
+			t.Errorf("%.0f bytes instead of %.0f: %s", after, before[query], query)
 		}
 	}
 }

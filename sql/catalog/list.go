@@ -50,6 +50,9 @@ func (x *Transaction) Roles(ctx context.Context) ([]*Role, error) {
 	return roles, err
 }
 
+// DescriptorCount implements Resolver.
+func (x *Transaction) DescriptorCount() int { return x.base().byID.len() + x.changes.descriptors.len() }
+
 // Find implements Resolver. It does not lock tables, so the result is suitable for inspection only.
 func (x *Transaction) Find(ctx context.Context, searches ...Search) (found []Descriptor, _ error) {
 	s, err := x.schemaAtSnapshot(ctx)
@@ -90,10 +93,14 @@ func selectsLocalPart(search Search, d Descriptor) bool {
 
 // appendFound appends the descriptors that a search of one database selects in s with x's changes applied.
 func (x *Transaction) appendFound(found []Descriptor, s *snapshot, search Search) []Descriptor {
+	hasChanges := x.changes.descriptors.len() > 0
 	for d := range s.byID.search(search) {
-		if !x.changes.descriptors.has(d.Head().ID) {
+		if !hasChanges || !x.changes.descriptors.has(d.Head().ID) {
 			found = append(found, withCurrentTypes(x, d))
 		}
+	}
+	if !hasChanges {
+		return found
 	}
 	x.changes.descriptors.reindex()
 	for d := range x.changes.descriptors.search(search) {
@@ -122,9 +129,9 @@ func Find[D Descriptor](ctx context.Context, in Finder, searches ...Search) ([]D
 
 // Only returns the descriptors of type D in a new slice.
 func Only[D, From Descriptor](all []From) (found []D) {
-	for _, d := range all {
+	for i, d := range all {
 		if v, ok := Descriptor(d).(D); ok {
-			found = append(found, v)
+			found = append(slices.Grow(found, len(all)-i), v)
 		}
 	}
 	return found

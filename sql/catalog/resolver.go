@@ -85,6 +85,8 @@ type Resolver interface {
 	Schemas(ctx context.Context) ([]*Schema, error)
 	Databases(ctx context.Context) ([]*Database, error)
 	Roles(ctx context.Context) ([]*Role, error)
+	// DescriptorCount estimates the cost of those lists. It counts the descriptors of all databases.
+	DescriptorCount() int
 
 	// Epoch returns a number that changes whenever any descriptor may have changed. A plan can be reused without checks
 	// while the epoch, search path and database stay the same. Epoch returns 0 once the transaction has changed the

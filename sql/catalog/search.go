@@ -113,7 +113,9 @@ func (e indexEntry) compare(o indexEntry) int { return e.flatten().compare(o.fla
 // is a dropped one.
 type descriptorMap struct {
 	cowMap[ID, Descriptor]
-	index cowMap[indexEntry, struct{}]
+	// index has the descriptor in the entry for its kind's class, so that listing a class needs no lookups. The values
+	// of the other entries are nil, because they would all have to be replaced with each version.
+	index cowMap[indexEntry, Descriptor]
 	// stale has the versions that the index still shows of the descriptors that were set since the last call of
 	// reindex.
 	stale cowMap[ID, Descriptor]
@@ -129,6 +131,16 @@ func (m *descriptorMap) set(id ID, d Descriptor) {
 		m.stale.set(id, m.get(id))
 	}
 	m.cowMap.set(id, d)
+}
+
+// replace stores a descriptor in place of an indexed one that has the same index entries.
+func (m *descriptorMap) replace(d Descriptor) {
+	m.cowMap.set(d.Head().ID, d)
+	m.index.set(classEntryOf(d), d)
+}
+
+func classEntryOf(d Descriptor) indexEntry {
+	return indexEntry{Search{database: DatabaseOf(d), by: byClass, id: kinds[d.Kind()].class}, d.Head().ID}
 }
 
 func (m *descriptorMap) delete(id ID) {
@@ -149,11 +161,14 @@ func (m *descriptorMap) reindex() {
 			d.Head().entries = after
 		}
 		if d != nil && d.Head().types != nil {
-			m.index.set(typed, struct{}{})
+			m.index.set(typed, nil)
 		} else if old != nil && old.Head().types != nil {
 			m.index.delete(typed)
 		}
 		m.replaceEntries(before, after)
+		if d != nil {
+			m.index.set(classEntryOf(d), d)
+		}
 	}
 	m.stale = cowMap[ID, Descriptor]{}
 }
@@ -171,7 +186,7 @@ func (m *descriptorMap) replaceEntries(before, after []indexEntry) {
 			m.index.delete(before[0])
 			before = before[1:]
 		default:
-			m.index.set(after[0], struct{}{})
+			m.index.set(after[0], nil)
 			after = after[1:]
 		}
 	}
@@ -187,14 +202,22 @@ func (m descriptorMap) search(s Search) iter.Seq[Descriptor] {
 		if isPrefix {
 			s.by = byName
 		}
-		for e := range m.index.from(indexEntry{Search: s}) {
+		for e, d := range m.index.from(indexEntry{Search: s}) {
 			if isPrefix && strings.HasPrefix(e.name, s.name) {
 				e.name = s.name
 			}
 			if s.by == byName && s.id == 0 {
 				e.id = 0
 			}
-			if e.Search != s || !yield(m.get(e.descriptor)) {
+			if e.Search != s {
+				return
+			}
+			if d == nil {
+				d = m.get(e.descriptor)
+			} else if invariants.Enabled && d != m.get(e.descriptor) {
+				invariants.Violated("the index has another version of descriptor %d", e.descriptor)
+			}
+			if !yield(d) {
 				return
 			}
 		}
@@ -215,7 +238,7 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 		s.database = database
 		entries = append(entries, indexEntry{s, h.ID})
 	}
-	add(database, ofClass(kinds[d.Kind()].class))
+	entries = append(entries, classEntryOf(d))
 	own := map[ID]bool{}
 	visitSearchKeys(d, func(oid ID, name string) {
 		if oid != 0 {

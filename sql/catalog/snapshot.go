@@ -180,7 +180,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 			if _, changed := changes[d.Head().ID]; !changed {
 				// attach cannot fail here, because d's types were resolved before, and it keeps any that the set lacks.
 				attached, _ := n.types.attach(d)
-				n.byID.cowMap.set(d.Head().ID, attached)
+				n.byID.replace(attached)
 			}
 		}
 	}

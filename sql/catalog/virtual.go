@@ -16,9 +16,13 @@ type VirtualTable struct {
 	// Lookups are the columns by which Rows can find rows without generating all of them. The executor passes equality
 	// constraints on these columns.
 	Lookups []ColumnID
-	// Schema is the column with the name or OID of the schema, or 0. A constraint on it is passed as well, but only
-	// narrows a lookup by name.
+	// Schema is the column with the name or OID of the schema, or 0. A constraint on it is passed as well. It
+	// narrows a lookup by name, and by itself limits Rows to the objects of those schemas.
 	Schema ColumnID
+	// Kind is a column of the type "char", or 0. A constraint on it is passed too, and may save generating some kinds.
+	Kind ColumnID
+	// IsSmall is set if the cost of all rows does not grow with the number of relations.
+	IsSmall bool
 	// IsView is set if PostgreSQL implements the relation as a view. It affects only how the catalogs list it.
 	IsView bool
 	// Query, if not empty, computes the rows from other system tables. The binder expands it like a view's.

@@ -290,7 +290,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 	}
 	r.rt.env.countScans(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
-	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}}
+	f := fetcher{rt: r.rt, table: r.table, sequential: true, account: account{rt: r.rt}}
 	if !r.rechecks(lock) {
 		f.view = &r.present
 	}

@@ -126,6 +126,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	op.batch = newScanned(op.types)
 	op.remoteRows.page = newRowStore(b.rt, op.types)
 	op.fetcher = fetcher{rt: b.rt, table: n.Table, reverse: n.Reverse, lock: n.Lock, account: account{rt: b.rt}}
+	op.fetcher.sequential = isSequential(n)
 	if n.Lock.Strength != kvpb.LockNone {
 		op.fetcher.pace, op.fetcher.revisions = b.lockingPace(), b.revisions
 	}
@@ -200,7 +201,12 @@ func (s *scan) Open(ctx context.Context) error {
 // locked some.
 const otherWorkers = 8
 
-// count records the scan for the statistics views. Reading the whole primary index is a sequential scan.
+// isSequential reports whether a scan reads the whole primary index.
+func isSequential(n *plan.Scan) bool {
+	return n.Search == nil && n.Nearest == nil && n.Spans == nil && n.Index.ID == n.Table.Primary.ID
+}
+
+// count records the scan for the statistics views.
 func (s *scan) count() {
 	switch n, env := s.node, s.rt.env; {
 	case s.assigned != nil: // The gateway has counted it.
@@ -208,7 +214,7 @@ func (s *scan) count() {
 		countSearch(env, n.Search)
 	case n.Nearest != nil:
 		env.countScans(n.Nearest.Index.OID, 1)
-	case n.Spans == nil && n.Index.ID == n.Table.Primary.ID:
+	case isSequential(n):
 		env.countScans(n.Table.ID, 1)
 	default:
 		env.countScans(n.Index.OID, 1)

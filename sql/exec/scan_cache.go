@@ -393,6 +393,7 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached adds entries to the statistics.
 func (f *fetcher) countCached(r segmentRange) {
+	f.uncounted += int64(r.end - r.first)
 	if f.rt.env.Statistics {
 		to := f.stats()
 		to.pairs.Add(int64(r.end - r.first))

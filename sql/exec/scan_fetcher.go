@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -36,6 +37,10 @@ type fetcher struct {
 	rt      *runtime
 	table   *catalog.Table
 	reverse bool
+	// sequential is set if the statistics views count the rows as those of a sequential scan. uncounted is the number
+	// of rows and index entries that they do not show yet.
+	sequential bool
+	uncounted  int64
 	// view replaces the read view of the execution, unless it is nil.
 	view *txn.View
 	lock plan.Locking
@@ -122,11 +127,22 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
+		first := f.spans[0].start
 		if err := f.fetch(ctx); err != nil {
 			return nil, err
 		}
+		f.publishCount(first)
 	}
 	return f.page, nil
+}
+
+// publishCount adds the uncounted entries to the statistics views, for the index that contains a key.
+func (f *fetcher) publishCount(key []byte) {
+	if counts := f.rt.env.Scans; counts != nil && f.uncounted > 0 {
+		_, index, _, _ := keys.DecodeIndex(key)
+		counts.AddRows(f.table, catalog.IndexID(index), f.sequential, f.uncounted)
+	}
+	f.uncounted = 0
 }
 
 func (f *fetcher) clearPage() {
@@ -302,9 +318,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 		return err
 	}
 	raise(&f.rt.footprint.pages, &f.peak, f.account.used)
-	if f.rt.env.Statistics {
-		f.count(responses)
-	}
+	f.count(responses)
 	sent := len(responses)
 	left := 0 // number of resume spans
 	for i := range responses {
@@ -384,19 +398,25 @@ func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 
 // count adds the responses to the first remaining spans to the statistics.
 func (f *fetcher) count(responses []kvpb.Response) {
-	to := f.stats()
-	to.bytes.Add(f.bytesOf(responses))
+	var pairs, fragmentResults, fragmentBytes int64
 	for i := range responses {
 		r := &responses[i]
-		to.pairs.Add(int64(len(r.Rows)))
+		pairs += int64(len(r.Rows))
 		if r.Value != nil {
-			to.pairs.Add(1)
+			pairs++
 		}
 		if r.FragmentResult != nil {
-			to.fragmentResults.Add(1)
-			to.pairs.Add(r.NumKeys)
-			to.bytes.Add(r.Int - int64(len(r.FragmentResult)))
+			fragmentResults++
+			pairs += r.NumKeys
+			fragmentBytes += r.Int - int64(len(r.FragmentResult))
 		}
+	}
+	f.uncounted += pairs
+	if f.rt.env.Statistics {
+		to := f.stats()
+		to.pairs.Add(pairs)
+		to.bytes.Add(f.bytesOf(responses) + fragmentBytes)
+		to.fragmentResults.Add(fragmentResults)
 	}
 }
 

@@ -43,7 +43,7 @@ func (s *scan) mergeShards(first int64) pageSource {
 		r := &shardReader{fetcher: fetcher{
 			rt: f.rt, table: f.table, reverse: f.reverse, lock: f.lock, statementRows: f.statementRows,
 			filtered: f.filtered, pace: f.pace, account: account{rt: f.rt}, sharedStats: f.stats(),
-			revisions: f.revisions,
+			revisions: f.revisions, sequential: f.sequential,
 		}}
 		r.fetcher.start(rest[:n:n], nil, first)
 		m.shards, rest = append(m.shards, r), rest[n:]

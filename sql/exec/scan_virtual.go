@@ -12,8 +12,9 @@ import (
 )
 
 // virtualScan reads a virtual table. It generates all rows when it is opened, and reuses them within the execution as
-// long as the constraints have the same values. If it keeps generating rows that do not satisfy them, it generates all
-// rows once instead, and finds the wanted ones in a hash table.
+// long as the constraints have the same values. If it keeps generating rows that do not satisfy them, or has made so
+// many lookups that all rows would have cost as much, it generates all rows once instead, and finds the wanted ones in
+// a hash table.
 type virtualScan struct {
 	rt          *runtime
 	table       *catalog.Table
@@ -29,16 +30,22 @@ type virtualScan struct {
 	out         *vector.Batch
 	filtered    vector.Batch
 	selection   []int32
-	// wasted counts the rows that the execution counted has generated in vain. complete is set if store has all rows,
-	// and candidates then lists those to return.
+	// wasted counts the rows that the execution counted has generated in vain, and lookups its calls of generate.
+	// complete is set if store has all rows, and candidates then lists those to return.
 	wasted     int
+	lookups    int
 	counted    uint64
 	complete   bool
 	candidates []int32
 }
 
-// maxWastedRows is the value of virtualScan.wasted from which all rows are generated.
-const maxWastedRows = 4 * vector.Size
+const (
+	// maxWastedRows is the value of virtualScan.wasted from which all rows are generated.
+	maxWastedRows = 4 * vector.Size
+	// The rows of the built-in objects cost about as much as builtInLookups lookups, and those of descriptorsPerLookup
+	// descriptors as much as one.
+	builtInLookups, descriptorsPerLookup = 64, 12
+)
 
 type virtualConstraint struct {
 	column catalog.ColumnID
@@ -122,9 +129,10 @@ func (v *virtualScan) Open(ctx context.Context) error {
 // generate fills the store.
 func (v *virtualScan) generate(ctx context.Context, constraints []catalog.VirtualConstraint) error {
 	if v.counted != v.rt.execution {
-		v.counted, v.wasted = v.rt.execution, 0
+		v.counted, v.wasted, v.lookups = v.rt.execution, 0, 0
 	}
-	v.complete = v.wasted >= maxWastedRows
+	v.lookups++
+	v.complete = v.prefersAllRows()
 	if v.complete {
 		constraints = nil
 	}
@@ -133,12 +141,16 @@ func (v *virtualScan) generate(ctx context.Context, constraints []catalog.Virtua
 	for i := range v.constraints {
 		v.constraints[i].rows = nil
 	}
+	// A scan that is repeated for one schema after another may come back to the same ones.
+	looksUp := slices.ContainsFunc(constraints, func(c catalog.VirtualConstraint) bool {
+		return slices.Contains(v.table.Virtual.Lookups, c.Column)
+	})
 	env := &catalog.VirtualEnv{Resolver: v.rt.env.Resolver, Session: v.rt.env.Session, Columns: v.columns}
 	err := v.table.Virtual.Rows(ctx, env, constraints, func(row []types.Datum) error {
 		for i, id := range v.columns {
 			v.row[i] = row[id-1]
 		}
-		if !v.complete && !v.satisfies(v.row) {
+		if len(constraints) > 0 && (!looksUp || !v.satisfies(v.row)) {
 			v.wasted++
 		}
 		v.store.appendDatums(v.row)
@@ -148,6 +160,15 @@ func (v *virtualScan) generate(ctx context.Context, constraints []catalog.Virtua
 		v.execution, v.image = v.rt.execution, append(v.image[:0], v.scratch...)
 	}
 	return err
+}
+
+func (v *virtualScan) prefersAllRows() bool {
+	if !slices.ContainsFunc(v.constraints, func(c virtualConstraint) bool { return c.position >= 0 }) {
+		return false
+	}
+	further := v.lookups - builtInLookups
+	return v.wasted >= maxWastedRows ||
+		(further > 0 && further*descriptorsPerLookup > v.rt.env.Resolver.DescriptorCount())
 }
 
 // satisfies reports whether a row may have one of the values of each constraint.

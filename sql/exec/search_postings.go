@@ -111,9 +111,8 @@ func (r *postingReader) read(
 	if err != nil {
 		return nil, lockError(err, f.table)
 	}
-	if f.rt.env.Statistics {
-		f.count(responses)
-	}
+	f.count(responses)
+	f.publishCount(sent[0].start)
 	for i := range responses {
 		for _, entry := range responses[i].Rows {
 			row, err := sent[i].Row(entry.Key)

@@ -2,7 +2,11 @@
 
 package cluster
 
-import "testing"
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+)
 
 // TestScansAreCountedOnAllNodes checks that the statistics views add up the scans that each node has started.
 func TestScansAreCountedOnAllNodes(t *testing.T) {
@@ -24,6 +28,31 @@ func TestScansAreCountedOnAllNodes(t *testing.T) {
 		(SELECT string_agg(idx_scan::text, ',' ORDER BY indexrelname) FROM pg_stat_user_indexes))
 		FROM pg_stat_user_tables`).Scan(&got)
 	if want := "3 3 0,0,3"; got != want || err != nil {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
+
+// TestRowsReadAreCounted checks the counters of rows in the statistics views, also when the scan cache serves the rows.
+func TestRowsReadAreCounted(t *testing.T) {
+	t.Parallel()
+	conn := StartSingle(t, filepath.Join(t.TempDir(), "store")).Connect(t)
+	statements := []string{
+		"CREATE TABLE t (id int PRIMARY KEY, k int, v int) WITH (autovacuum_enabled = false)", "CREATE INDEX ON t (k)",
+		"INSERT INTO t SELECT i, i / 10, i FROM generate_series(1, 5000) i",
+	}
+	reads := []string{
+		"SELECT sum(v) FROM t", "/*+ IndexScan(t t_k_idx) */ SELECT v FROM t WHERE k = 7", "SELECT v FROM t WHERE id = 1",
+	}
+	for _, sql := range append(statements, slices.Repeat(reads, 4)...) {
+		if _, err := conn.Exec(t.Context(), sql); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var got string
+	err := conn.QueryRow(t.Context(), `SELECT concat_ws(' ', seq_tup_read, idx_tup_fetch,
+		(SELECT string_agg(idx_tup_read::text, ',' ORDER BY indexrelname) FROM pg_stat_user_indexes))
+		FROM pg_stat_user_tables`).Scan(&got)
+	if want := "20000 44 40,44"; got != want || err != nil {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -17,6 +18,8 @@ const (
 	// large schema, because lookups that turn out to be needless cost little, and a plan must not depend on the
 	// schema's size.
 	virtualScanCost = 20_000.0
+	// virtualSchemaCost is the cost of generating the rows for the objects of one schema.
+	virtualSchemaCost = virtualScanCost / 10
 )
 
 // planVirtual plans the scan of a virtual table, and passes it the equality conditions on its lookup columns. joined
@@ -26,6 +29,9 @@ func (o *optimizer) planVirtual(x *plan.VirtualScan, rows float64, joined []plan
 	cost := virtualRows
 	if len(x.Table.Virtual.Lookups) > 0 {
 		cost = virtualScanCost
+		if x.Table.Virtual.IsSmall {
+			cost = virtualSchemaCost
+		}
 	}
 	for _, condition := range slices.Concat(x.Filter, joined) {
 		id, k := o.constrainVirtual(x, condition)
@@ -34,9 +40,12 @@ func (o *optimizer) planVirtual(x *plan.VirtualScan, rows float64, joined []plan
 			continue
 		}
 		k.Column = x.Columns[at].Column
-		if slices.Contains(x.Table.Virtual.Lookups, k.Column) {
+		switch {
+		case slices.Contains(x.Table.Virtual.Lookups, k.Column):
 			cost = math.Min(cost, lookupCost*float64(len(k.Values)))
-		} else if k.Column != x.Table.Virtual.Schema {
+		case k.Column == x.Table.Virtual.Schema:
+			cost = math.Min(cost, virtualSchemaCost*float64(len(k.Values)))
+		case k.Column != x.Table.Virtual.Kind:
 			continue
 		}
 		c.Constraints = append(c.Constraints, k)
@@ -126,14 +135,16 @@ func readsVirtual(n plan.Node) bool {
 	return ok || slices.ContainsFunc(n.Inputs(), readsVirtual)
 }
 
-// lookupClass returns 'o' for the types whose values a virtual table can look up as OIDs, 'n' for names, and otherwise
-// 0.
+// lookupClass returns 'o' for the types whose values a virtual table can look up as OIDs, 'n' for names, 'k' for kinds,
+// and otherwise 0.
 func lookupClass(t *types.T) byte {
 	switch {
 	case t.OID == types.OIDTypeOID || isRegType(t):
 		return 'o'
 	case (t.OID == types.NameOID || plan.IsText(t)) && !t.Collation.IsNondeterministic():
 		return 'n'
+	case t.OID == types.CharType.OID:
+		return 'k'
 	}
 	return 0
 }
@@ -193,11 +204,20 @@ func (o *optimizer) addVirtualLookupJoinFrom(c *candidates, g *group, p *joinPai
 	scan := p.right.node.(*plan.VirtualScan)
 	right := o.planVirtual(scan, 1, joined)
 	if !slices.ContainsFunc(right.Constraints, func(k plan.VirtualConstraint) bool {
-		return k.Column != scan.Table.Virtual.Schema && plan.ColumnsOf(k.Values[0]).Intersects(p.left.columns())
+		isJoined := plan.ColumnsOf(k.Values[0]).Intersects(p.left.columns())
+		bySchema := k.Column == scan.Table.Virtual.Schema && listsSchemas(p.left.node)
+		return isJoined && (bySchema || slices.Contains(scan.Table.Virtual.Lookups, k.Column))
 	}) {
 		return
 	}
 	l, r, penalty := left.Estimated(), right.Estimated(), o.penalty(plan.NestedLoops)
 	j := &plan.Join{Kind: p.kind, Method: plan.NestedLoop, Left: left, Right: right, On: p.on, Lateral: true}
 	c.add(costed(j, g.rows, penalty+l.Startup+r.Startup, penalty+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
+}
+
+// listsSchemas reports whether a node, which may be nil, has at most one row for each schema. A nested loop over it
+// reads each row of a system table once at most, whereas other inputs could repeat a large schema for each of its rows.
+func listsSchemas(n plan.Node) bool {
+	scan, ok := unprojected(n).(*plan.VirtualScan)
+	return ok && scan.Table.ID == catalog.ID(catalog.PgNamespace)
 }

@@ -49,13 +49,18 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 	own := plan.ColumnSetOf(input.Output()...)
 	for i, value := range call.Arguments {
 		column := indexedColumn(call.Arguments[1-i], own)
-		if column == nil || !plan.HasSubquery(value) || !plan.IsConstant(value) || !o.isIndexed(column.ID) {
+		if column == nil || !plan.HasSubquery(value) || !plan.IsConstant(value) {
+			continue
+		}
+		inCatalog := call.Function.IsEquality() && o.narrowsCatalog(column.ID)
+		if !inCatalog && !o.isIndexed(column.ID) {
 			continue
 		}
 		hoisted := *call
 		hoisted.Arguments = slices.Clone(call.Arguments)
-		// A subquery with several rows is an error only if the table has a row to compare with.
-		hoisted.Arguments[i], items = o.hoistSubqueries(value, items, true)
+		// A subquery with several rows is an error only if the table has a row to compare with. The system tables
+		// declare no keys, and PostgreSQL evaluates the subquery before it searches their indexes.
+		hoisted.Arguments[i], items = o.hoistSubqueries(value, items, !inCatalog)
 		return &hoisted, items
 	}
 	return c, items
@@ -88,6 +93,12 @@ func (o *optimizer) hoistSubqueries(value plan.Scalar, items []plan.Item, onlyUn
 func (o *optimizer) hasInvertedIndex(id plan.ColumnID) bool {
 	t := o.logical.Tables[o.Metadata[id-1].Table]
 	return t != nil && hasInvertedIndex(t)
+}
+
+// narrowsCatalog reports whether a system table generates fewer rows if it knows the value of a column.
+func (o *optimizer) narrowsCatalog(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	return o.isCatalogLookup(id) || (m.Source != nil && m.Source.IsVirtual() && m.Source.Virtual.Schema == m.Attribute)
 }
 
 // isIndexed reports whether a column comes from a table and is a key column of one of its indexes.

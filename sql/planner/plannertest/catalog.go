@@ -129,6 +129,9 @@ func (c *Catalog) Databases(context.Context) ([]*catalog.Database, error) { retu
 // Roles implements catalog.Resolver.
 func (c *Catalog) Roles(context.Context) ([]*catalog.Role, error) { return nil, nil }
 
+// DescriptorCount implements catalog.Resolver.
+func (c *Catalog) DescriptorCount() int { return len(c.relations) }
+
 // Find implements catalog.Resolver.
 func (c *Catalog) Find(context.Context, ...catalog.Search) ([]catalog.Descriptor, error) {
 	return nil, nil

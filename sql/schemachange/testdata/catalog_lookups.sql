@@ -55,7 +55,7 @@ DECLARE
   found bigint;
 BEGIN
   FOR value, expected IN EXECUTE format('SELECT %I::text, count(*) FROM %s GROUP BY 1', key, relation) LOOP
-    CONTINUE WHEN value IS NULL OR value ~ '^(_?pg_|[0-8]?\d{1,3}$)' AND value <> '0';
+    CONTINUE WHEN value IS NULL OR value ~ '^(_?pg_|[0-8]?\d{1,3}$)' AND value <> '0' AND key !~ 'schema|namespace';
     EXECUTE format('SELECT count(*) FROM %s WHERE %I = %L', relation, key, value) INTO found;
     IF found <> expected THEN RETURN NEXT value; END IF;
   END LOOP;
@@ -63,16 +63,24 @@ END $$;
 --> CREATE FUNCTION
 
 SELECT relation, key, missed(relation, key) FROM (VALUES
-  ('pg_class', 'oid relname reltype'), ('pg_attribute', 'attrelid'), ('pg_index', 'indrelid indexrelid'),
-  ('pg_constraint', 'conrelid oid conname confrelid contypid conindid'), ('pg_attrdef', 'adrelid oid'),
+  ('pg_class', 'oid relname reltype relnamespace'), ('pg_attribute', 'attrelid'), ('pg_index', 'indrelid indexrelid'),
+  ('pg_constraint', 'conrelid oid conname confrelid contypid conindid connamespace'), ('pg_attrdef', 'adrelid oid'),
   ('pg_namespace', 'oid nspname'), ('pg_sequence', 'seqrelid'), ('pg_type', 'oid typname typrelid'),
+  ('pg_type', 'typelem typarray typnamespace typtype'),
   ('pg_enum', 'enumtypid'), ('pg_trigger', 'tgrelid oid tgname tgconstraint'), ('pg_rewrite', 'ev_class oid'),
-  ('pg_proc', 'oid'),
+  ('pg_proc', 'oid pronamespace'), ('pg_tables', 'schemaname'), ('pg_views', 'schemaname'), ('pg_rules', 'schemaname'),
+  ('pg_indexes', 'schemaname'), ('pg_sequences', 'schemaname'), ('pg_policies', 'schemaname'),
+  ('pg_stat_all_tables', 'schemaname'), ('pg_stat_all_indexes', 'schemaname'),
+  ('information_schema.tables', 'table_schema'), ('information_schema.columns', 'table_schema'),
+  ('information_schema.key_column_usage', 'table_schema'), ('information_schema.triggers', 'trigger_schema'),
+  ('information_schema.routines', 'routine_schema'), ('information_schema.table_privileges', 'table_schema'),
+  ('information_schema.column_privileges', 'table_schema'),
+  ('information_schema.referential_constraints', 'constraint_schema'),
   ('pg_policy', 'polrelid'), ('pg_statistic_ext', 'stxrelid oid stxname'), ('pg_indexes', 'tablename indexname'),
   ('pg_description', 'objoid'), ('pg_depend', 'objid refobjid'),
-  ('information_schema.table_constraints', 'table_name constraint_name'),
-  ('information_schema.constraint_column_usage', 'constraint_name'),
-  ('information_schema.check_constraints', 'constraint_name')
+  ('information_schema.table_constraints', 'table_name constraint_name table_schema'),
+  ('information_schema.constraint_column_usage', 'constraint_name constraint_schema'),
+  ('information_schema.check_constraints', 'constraint_name constraint_schema')
 ) AS lookups (relation, keys), string_to_table(keys, ' ') AS key;
 --> relation | key | missed
 
@@ -90,3 +98,34 @@ WHERE c.relname = ANY ('{moods,_owners,days}') GROUP BY 1 ORDER BY 1;
 --> _owners | 0
 --> days | 2
 --> moods | 0
+SELECT c.relname FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE n.nspname = 'other' ORDER BY 1;
+--> relname
+--> owners
+--> owners_id_seq
+--> owners_pkey
+SELECT attname FROM pg_attribute WHERE attrelid = (SELECT oid FROM pg_class WHERE relname = 'days') AND attnum > 0
+ORDER BY 1;
+--> attname
+--> d
+--> owner
+
+-- A join that makes many lookups continues with all rows, and finds the same ones.
+SELECT count(*) = (SELECT count(*) FROM pg_type WHERE typarray <> 0) AS complete
+FROM pg_type e JOIN pg_type a ON a.oid = e.typarray AND a.typelem = e.oid;
+--> complete
+--> t
+
+-- Reading the catalogs does not lock the tables that they describe.
+BEGIN;
+--> BEGIN
+SELECT count(confkey) > 0 AS keys, (SELECT count(tgconstrindid) > 0 FROM pg_trigger) AS triggers,
+  (SELECT count(unique_constraint_name) > 0 FROM information_schema.referential_constraints) AS standard
+FROM pg_constraint;
+--> keys | triggers | standard
+--> t | t | t
+SELECT count(*) FROM pg_locks
+WHERE pid = pg_backend_pid() AND relation IN (SELECT oid FROM pg_class WHERE relname = 'owners');
+--> count
+--> 0
+COMMIT;
+--> COMMIT

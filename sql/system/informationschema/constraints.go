@@ -123,7 +123,7 @@ func keyColumnUsageRows(s *systemtable.Scan) error {
 
 // positionInUnique returns the position of column i of a foreign key in the unique constraint that it references.
 func (r *reader) positionInUnique(f *catalog.ForeignKey, i int) (types.Datum, error) {
-	referenced, err := r.Resolver.TableByID(r.Ctx, f.ReferencedTable)
+	referenced, err := r.ReferencedTable(f)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -150,7 +150,7 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 			of, used := t, c.key
 			switch {
 			case c.foreign != nil:
-				if of, err = r.Resolver.TableByID(r.Ctx, c.foreign.ReferencedTable); err != nil {
+				if of, err = r.ReferencedTable(c.foreign); err != nil {
 					return err
 				}
 				used = c.foreign.ReferencedColumns
@@ -185,7 +185,7 @@ func referentialConstraintsRows(s *systemtable.Scan) error {
 		}
 		for i := range t.ForeignKeys {
 			f := &t.ForeignKeys[i]
-			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
+			referenced, err := s.ReferencedTable(f)
 			if err != nil {
 				return err
 			}

@@ -81,7 +81,8 @@ func init() {
 			Rows: checkConstraintsRows,
 		},
 		"triggers": {
-			Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows,
+			Columns: triggerColumns, Lookups: "event_object_table trigger_name", Schema: "trigger_schema",
+			Rows: triggersRows,
 		},
 		"triggered_update_columns": {Columns: updateColumnColumns, Rows: updateColumnsRows},
 		"applicable_roles":         {Columns: "grantee role_name is_grantable", Rows: applicableRolesRows},
@@ -90,8 +91,10 @@ func init() {
 		"role_table_grants":        tableGrants(false),
 		"column_privileges":        columnGrants(true),
 		"role_column_grants":       columnGrants(false),
-		"routines":                 {Columns: routineColumns, Lookups: "routine_name", Rows: routinesRows},
-		"parameters":               {Columns: parameterColumns, Rows: parametersRows},
+		"routines": {
+			Columns: routineColumns, Lookups: "routine_name", Schema: "routine_schema", Rows: routinesRows,
+		},
+		"parameters": {Columns: parameterColumns, Rows: parametersRows},
 
 		"routine_privileges":    routineGrants(true),
 		"role_routine_grants":   routineGrants(false),

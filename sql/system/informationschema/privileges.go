@@ -131,7 +131,7 @@ func tableGrants(public bool) systemtable.Definition {
 		}
 		return nil
 	}
-	return systemtable.Definition{Columns: tableGrantColumns, Lookups: "table_name", Rows: rows}
+	return systemtable.Definition{Columns: tableGrantColumns, Lookups: "table_name", Schema: "table_schema", Rows: rows}
 }
 
 // columnGrants returns the definition of the view column_privileges if the public parameter is true, and otherwise that
@@ -158,5 +158,7 @@ func columnGrants(public bool) systemtable.Definition {
 		}
 		return nil
 	}
-	return systemtable.Definition{Columns: columnGrantColumns, Lookups: "table_name", Rows: rows}
+	return systemtable.Definition{
+		Columns: columnGrantColumns, Lookups: "table_name", Schema: "table_schema", Rows: rows,
+	}
 }

@@ -31,6 +31,7 @@ func constraintRows(s *systemtable.Scan) error {
 		return err
 	}
 	smallints := types.ArrayTypeOf(types.Int2)
+	usesKey, usesReferenced := s.Uses("conkey"), s.Uses("conindid", "confkey", "conpfeqop", "conppeqop", "conffeqop")
 	for _, t := range all {
 		deleteSets := types.DNull // of the foreign key that row is called for
 		operators := types.DNull  // of the exclusion constraint whose row is being emitted
@@ -42,9 +43,9 @@ func constraintRows(s *systemtable.Scan) error {
 			if otherKey != nil {
 				referenced = systemtable.Integers(smallints, otherKey)
 			}
-			own := systemtable.Integers(smallints, t.AttributeNumbers(key))
-			if kind == 't' {
-				own = types.DNull
+			own := types.DNull
+			if kind != 't' && usesKey {
+				own = systemtable.Integers(smallints, t.AttributeNumbers(key))
 			}
 			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
 				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
@@ -86,33 +87,47 @@ func constraintRows(s *systemtable.Scan) error {
 			if f.MatchFull {
 				match = 'f'
 			}
-			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
-			if err != nil {
-				return err
-			}
 			deleteSets = types.DNull
 			if len(f.DeleteSets) > 0 {
 				deleteSets = systemtable.Integers(smallints, t.AttributeNumbers(f.DeleteSets))
 			}
 			var index catalog.ID
-			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
-				index = ix.OID
-			}
-			if s.Uses("conpfeqop", "conppeqop", "conffeqop") {
-				parent, child := columnTypes(referenced, f.ReferencedColumns), columnTypes(t, f.Columns)
-				equalities = [3]types.Datum{
-					equalityOperators(parent, child), equalityOperators(parent, parent),
-					equalityOperators(child, child),
+			var otherKey []int
+			if usesReferenced {
+				referenced, err := s.ReferencedTable(f)
+				if err != nil {
+					return err
 				}
+				index, otherKey = referencedIndex(referenced, f), referenced.AttributeNumbers(f.ReferencedColumns)
+				equalities = keyOperators(s, t, referenced, f)
 			}
 			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
-				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
-				referenced.AttributeNumbers(f.ReferencedColumns), "", copyOf(f.Parent, !t.IsPartitioned())) {
+				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns, otherKey, "",
+				copyOf(f.Parent, !t.IsPartitioned())) {
 				return nil
 			}
 		}
 	}
 	return domainConstraintRows(s)
+}
+
+// referencedIndex returns the OID of the index that a foreign key uses in the table that it references, or 0.
+func referencedIndex(referenced *catalog.Table, f *catalog.ForeignKey) catalog.ID {
+	if ix := referenced.Index(f.ReferencedIndex); ix != nil {
+		return ix.OID
+	}
+	return 0
+}
+
+// keyOperators returns conpfeqop, conppeqop and conffeqop for a foreign key of t, if the query uses one of them.
+func keyOperators(s *systemtable.Scan, t, referenced *catalog.Table, f *catalog.ForeignKey) [3]types.Datum {
+	if !s.Uses("conpfeqop", "conppeqop", "conffeqop") {
+		return [3]types.Datum{types.DNull, types.DNull, types.DNull}
+	}
+	parent, child := columnTypes(referenced, f.ReferencedColumns), columnTypes(t, f.Columns)
+	return [3]types.Datum{
+		equalityOperators(parent, child), equalityOperators(parent, parent), equalityOperators(child, child),
+	}
 }
 
 func columnTypes(t *catalog.Table, columns []catalog.ColumnID) []*types.T {

@@ -1,8 +1,6 @@
 package pgcatalog
 
 import (
-	"slices"
-
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/system/systemtable"
 	"github.com/cairndb/cairn/sql/table/access"
@@ -18,38 +16,50 @@ func indexColumns(ix *catalog.Index) []catalog.ColumnID {
 	return append(all, ix.Stored...)
 }
 
+// indexKey holds the columns of pg_index that describe the columns of an index.
+type indexKey struct{ attributes, collations, classes, options, expressions types.Datum }
+
+func keyOf(t *catalog.Table, ix *catalog.Index) indexKey {
+	var collations, classes, options []int64
+	declared := indexColumns(ix)
+	for i, k := range ix.Columns {
+		option := int64(0)
+		if k.Descending {
+			option |= 1
+		}
+		if k.NullsFirst {
+			option |= 2
+		}
+		options = append(options, option)
+		collations = append(collations, int64(t.Column(k.Column).Type.CollationOID()))
+		classes = append(classes, classOID(access.ClassOf(t, ix, i)))
+		declared[i] = t.DeclaredColumn(k).ID
+	}
+	var expressions []catalog.StoredSQL
+	for _, id := range declared {
+		if c := t.Column(id); c.Computed != "" {
+			expressions = append(expressions, c.Computed)
+		}
+	}
+	return indexKey{
+		attributes: systemtable.Integers(types.Int2Vector, t.AttributeNumbers(declared)),
+		collations: systemtable.Integers(types.OIDVector, collations),
+		classes:    systemtable.Integers(types.OIDVector, classes),
+		options:    systemtable.Integers(types.Int2Vector, options), expressions: catalog.NodeTreeOf(expressions),
+	}
+}
+
 func indexRows(s *systemtable.Scan) error {
 	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
+	usesKey := s.Uses("indkey", "indcollation", "indclass", "indoption", "indexprs")
 	for _, t := range all {
 		for _, ix := range t.AllIndexes() {
-			var collations, classes []int64
-			var options []int64
-			for i, k := range ix.Columns {
-				c := t.Column(k.Column)
-				option := int64(0)
-				if k.Descending {
-					option |= 1
-				}
-				if k.NullsFirst {
-					option |= 2
-				}
-				options = append(options, option)
-				collations = append(collations, int64(c.Type.CollationOID()))
-				classes = append(classes, classOID(access.ClassOf(t, ix, i)))
-			}
-			declared := slices.Clone(indexColumns(ix))
-			for i, key := range ix.Columns {
-				declared[i] = t.DeclaredColumn(key).ID
-			}
-			attributes := t.AttributeNumbers(declared)
-			var expressions []catalog.StoredSQL
-			for _, id := range declared {
-				if c := t.Column(id); c.Computed != "" {
-					expressions = append(expressions, c.Computed)
-				}
+			var key indexKey
+			if usesKey {
+				key = keyOf(t, ix)
 			}
 			var predicate catalog.StoredSQL
 			if ix.Predicate != 0 {
@@ -61,10 +71,8 @@ func indexRows(s *systemtable.Scan) error {
 				types.Int(int64(len(ix.Columns))), types.Bool(ix.DeclaredUnique()),
 				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable),
 				types.Bool(public && !ix.Incomplete),
-				types.Bool(public), types.Bool(true), systemtable.Integers(types.Int2Vector, attributes),
-				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
-				systemtable.Integers(types.Int2Vector, options),
-				catalog.NodeTreeOf(expressions), predicate.NodeTree(),
+				types.Bool(public), types.Bool(true), key.attributes, key.collations, key.classes, key.options,
+				key.expressions, predicate.NodeTree(),
 				types.Bool(ix.Clustered), types.Bool(ix.ReplicaIdentity), types.Bool(ix.Exclusion != nil),
 			) {
 				return nil

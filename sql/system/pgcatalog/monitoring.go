@@ -26,7 +26,7 @@ var monitoringTables = map[string]systemtable.Definition{
 	"pg_stat_ssl": {Columns: "pid ssl version cipher bits client_dn client_serial issuer_dn", Rows: sslRows},
 	"pg_stat_xact_user_tables": {
 		Columns: "relid schemaname relname n_tup_ins n_tup_upd n_tup_del", Lookups: "relid relname",
-		Rows: transactionStatRows,
+		Schema: "schemaname", Rows: transactionStatRows,
 	},
 }
 

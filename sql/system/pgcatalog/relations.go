@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/system/systemtable"
@@ -75,7 +76,16 @@ var relationTables = map[string]systemtable.Definition{
 	},
 }
 
-func char(c byte) types.Datum { return types.String(string(c)) }
+// characters holds the strings of one ASCII character, so that a row need not allocate them.
+var characters = func() (all [utf8.RuneSelf]string) {
+	for c := range all {
+		all[c] = string(rune(c))
+	}
+	return all
+}()
+
+// char returns a value of the type "char" for an ASCII character.
+func char(c byte) types.Datum { return types.String(characters[c%utf8.RuneSelf]) }
 
 // class holds the values of a row of pg_class that differ between relations.
 type class struct {
@@ -103,7 +113,7 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		return true
 	}
 	persistence := byte('p')
-	if strings.HasPrefix(s.SchemaName(c.schema).S, catalog.TemporarySchemaPrefix) {
+	if s.Uses("relpersistence") && strings.HasPrefix(s.SchemaName(c.schema).S, catalog.TemporarySchemaPrefix) {
 		persistence = 't'
 	} else if c.unlogged {
 		persistence = 'u'
@@ -140,7 +150,10 @@ var sharedCatalogs = []string{
 // appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.
 func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counters *catalog.RowCounters) []class {
 	h := r.Head()
-	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: grantsOf(s, r)}
+	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: types.DNull}
+	if s.Uses("relacl") {
+		c.acl = grantsOf(s, r)
+	}
 	if catalog.HasRowType(r) {
 		c.rowType = catalog.RowTypeID(h.ID)
 	}
@@ -164,9 +177,11 @@ func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counte
 		if r.IsSystemView() {
 			c.kind, c.method = 'v', 0
 		}
-		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
-		c.hasIndex, c.hasTriggers = len(indexes) > 0, hasTriggers(r)
-		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.ShownParameters()
+		if s.Uses("relnatts", "reloptions") {
+			c.attributes, c.parameters = len(r.Attributes()), r.ShownParameters()
+		}
+		c.checks, c.hasIndex, c.hasTriggers = len(r.Checks), len(indexes) > 0, hasTriggers(r)
+		c.unlogged, c.unpopulated = r.Unlogged, r.Unpopulated
 		c.rowSecurity, c.forceRowSecurity = r.RowSecurity, r.ForceRowSecurity
 	case *catalog.View:
 		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.ShownParameters()

@@ -59,11 +59,13 @@ func procedureRows(s *systemtable.Scan) error {
 	return err
 }
 
-// emitRoutine emits the row of pg_proc for a routine.
-func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) error {
+// signature holds the columns of pg_proc that describe the parameters and the result of a routine.
+type signature struct{ variadic, inputs, optional, result, inputTypes, allTypes, modes, names, defaults types.Datum }
+
+func signatureOf(f *catalog.Function) (signature, error) {
 	o, err := f.Overload()
 	if err != nil {
-		return err
+		return signature{}, err
 	}
 	var names []string
 	var defaults []catalog.StoredSQL
@@ -71,7 +73,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	for _, p := range f.Parameters {
 		t, err := f.LoadType(p.Type)
 		if err != nil {
-			return err
+			return signature{}, err
 		}
 		allTypes, modes = append(allTypes, systemtable.OID(t.DeclaredOID())), append(modes, char(byte(p.Mode)))
 		names = append(names, p.Name)
@@ -82,11 +84,28 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	if strings.Join(names, "") == "" {
 		names = nil
 	}
-	typeList, modeList, body := types.DNull, types.DNull, types.DNull
+	typeList, modeList := types.DNull, types.DNull
 	if slices.ContainsFunc(f.Parameters, func(p catalog.Parameter) bool { return p.Mode != catalog.In }) {
 		typeList = types.ArrayOf(types.NewArray(types.OIDType, allTypes))
 		modeList = types.ArrayOf(types.NewArray(types.CharType, modes))
 	}
+	return signature{
+		variadic: variadicElement(o), inputs: types.Int(int64(len(o.Args))), optional: types.Int(int64(len(defaults))),
+		result: systemtable.OID(o.Return.DeclaredOID()), inputTypes: argumentTypes(o), allTypes: typeList,
+		modes: modeList, names: textsOrNull(names), defaults: catalog.NodeTreeOf(defaults),
+	}, nil
+}
+
+// emitRoutine emits the row of pg_proc for a routine.
+func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) (err error) {
+	var g signature
+	if s.Uses("provariadic", "pronargs", "pronargdefaults", "prorettype", "proargtypes", "proallargtypes", "proargmodes",
+		"proargnames", "proargdefaults") {
+		if g, err = signatureOf(f); err != nil {
+			return err
+		}
+	}
+	body := types.DNull
 	if f.Standard != nil {
 		body = types.String(catalog.NodeTreeOf(f.Standard.Statements).S)
 	}
@@ -97,7 +116,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	language, source := f.Source()
 	if f.Form == catalog.AggregateForm {
 		kind = 'a'
-	} else if builtIn, ok := types.FunctionByOID(o.OID); ok && builtIn.Kind == types.WindowFunction {
+	} else if builtIn, ok := types.FunctionByOID(types.OID(f.ID)); ok && builtIn.Kind == types.WindowFunction {
 		kind = 'w'
 	}
 	if f.ReturnsSet {
@@ -105,10 +124,9 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	}
 	s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
 		systemtable.ID(languageOIDs[language]), types.Float(float64(cmp.Or(f.Cost, language.DefaultCost()))),
-		types.Float(rows), variadicElement(o), char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
+		types.Float(rows), g.variadic, char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
-		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
-		argumentTypes(o), typeList, modeList, textsOrNull(names), catalog.NodeTreeOf(defaults),
+		g.inputs, g.optional, g.result, g.inputTypes, g.allTypes, g.modes, g.names, g.defaults,
 		types.String(source), systemtable.TextOrNull(f.Library), body, textsOrNull(f.Settings), grantsOf(s, f))
 	return nil
 }

@@ -14,7 +14,10 @@ var ruleTables = map[string]systemtable.Definition{
 		Columns: "oid rulename ev_class ev_type ev_enabled is_instead ev_action",
 		Lookups: "ev_class oid", Rows: rewriteRows,
 	},
-	"pg_rules": {Columns: "schemaname tablename rulename definition", Lookups: "tablename", Rows: rulesRows},
+	"pg_rules": {
+		Columns: "schemaname tablename rulename definition", Lookups: "tablename", Schema: "schemaname",
+		Rows: rulesRows,
+	},
 }
 
 // ruleEvents has the values of pg_rewrite.ev_type other than that for SELECT.

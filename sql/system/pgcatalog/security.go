@@ -20,7 +20,8 @@ var securityTables = map[string]systemtable.Definition{
 	},
 	"pg_policies": {
 		Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Lookups: "tablename",
-		Rows: policiesRows,
+		Schema: "schemaname",
+		Rows:   policiesRows,
 	},
 }
 

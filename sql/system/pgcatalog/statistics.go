@@ -23,17 +23,17 @@ var statisticsTables = map[string]systemtable.Definition{
 			stakind2 stavalues2 stakind3 stanumbers3`,
 		Lookups: "starelid", Rows: statisticRows,
 	},
-	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
-	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
+	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Schema: "schemaname", Rows: tableStatRows},
+	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Schema: "schemaname", Rows: tableStatRows},
 	"pg_stat_all_indexes": {
-		Columns: "relid indexrelid schemaname relname indexrelname idx_scan last_idx_scan",
-		Lookups: "relid indexrelid relname indexrelname", Rows: indexStatRows,
+		Columns: "relid indexrelid schemaname relname indexrelname idx_scan last_idx_scan idx_tup_read",
+		Lookups: "relid indexrelid relname indexrelname", Schema: "schemaname", Rows: indexStatRows,
 	},
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
 	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
-	autovacuum_count seq_scan idx_scan last_seq_scan last_idx_scan`
+	autovacuum_count seq_scan idx_scan last_seq_scan last_idx_scan seq_tup_read idx_tup_fetch`
 
 // readableStatistics returns those statistics of a table whose values the user may see, or nil, and records the access.
 // It is the only source of statistics for the system catalogs. Those of expressions and of several columns need the
@@ -190,7 +190,7 @@ func tableStatRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	scans := scanCounts(s, "seq_scan", "idx_scan", "last_seq_scan", "last_idx_scan")
+	scans := scanCounts(s, "seq_scan", "idx_scan", "last_seq_scan", "last_idx_scan", "seq_tup_read", "idx_tup_fetch")
 	for _, t := range all {
 		var indexScans catalog.ScanCount
 		for _, ix := range t.AllIndexes() {
@@ -205,7 +205,8 @@ func tableStatRows(s *systemtable.Scan) error {
 			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses), types.Int(n.Unindexed),
 			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums),
 			types.Int(scans[t.ID].Count), types.Datum{I: indexScans.Count, Null: len(t.AllIndexes()) == 0},
-			nullIfZero(scans[t.ID].Last), nullIfZero(indexScans.Last))
+			nullIfZero(scans[t.ID].Last), nullIfZero(indexScans.Last), types.Int(scans[t.ID].Rows),
+			types.Datum{I: scans[t.ID].Fetched, Null: len(t.AllIndexes()) == 0})
 	}
 	return nil
 }
@@ -220,14 +221,18 @@ func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]catalog.S
 
 func indexStatRows(s *systemtable.Scan) error {
 	all, err := s.Tables()
-	scans := scanCounts(s, "idx_scan", "last_idx_scan")
+	scans := scanCounts(s, "idx_scan", "last_idx_scan", "idx_tup_read")
 	for _, t := range all {
 		if t.IsPartitioned() {
 			continue
 		}
 		for _, ix := range t.AllIndexes() {
+			read := scans[ix.OID].Rows
+			if ix.ID == t.Primary.ID {
+				read = scans[t.ID].Fetched
+			}
 			s.Emit(systemtable.ID(t.ID), systemtable.ID(ix.OID), s.SchemaName(t.Schema), types.String(t.Name),
-				types.String(ix.Name), types.Int(scans[ix.OID].Count), nullIfZero(scans[ix.OID].Last))
+				types.String(ix.Name), types.Int(scans[ix.OID].Count), nullIfZero(scans[ix.OID].Last), types.Int(read))
 		}
 	}
 	return err

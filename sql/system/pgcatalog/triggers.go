@@ -27,13 +27,13 @@ func triggerRows(s *systemtable.Scan) error {
 			continue
 		}
 		for _, k := range t.KeyTriggers() {
-			referenced, err := s.Resolver.TableByID(s.Ctx, k.Key.ReferencedTable)
-			if err != nil {
-				return err
-			}
 			var index catalog.ID
-			if ix := referenced.Index(k.Key.ReferencedIndex); ix != nil {
-				index = ix.OID
+			if s.Uses("tgconstrindid") {
+				referenced, err := s.ReferencedTable(k.Key)
+				if err != nil {
+					return err
+				}
+				index = referencedIndex(referenced, k.Key)
 			}
 			emitTrigger(s, t, k.Definition(), true, index)
 		}
@@ -53,11 +53,14 @@ func emitTrigger(s *systemtable.Scan, t *catalog.Table, g catalog.Trigger, inter
 	for _, a := range g.Arguments {
 		arguments.WriteString(a + "\x00")
 	}
-	c := &g.Constraint
+	c, columns := &g.Constraint, types.DNull
+	if s.Uses("tgattr") {
+		columns = systemtable.Integers(types.Int2Vector, t.AttributeNumbers(g.Columns))
+	}
 	s.Emit(systemtable.ID(g.OID), systemtable.ID(t.ID), types.String(g.Name), systemtable.ID(g.Function),
 		types.Int(kind), char(g.Firing.Code()), types.Bool(internal), systemtable.ID(c.From), systemtable.ID(index),
 		systemtable.ID(c.OID), types.Bool(c.Deferrable), types.Bool(c.InitiallyDeferred),
-		types.Int(int64(len(g.Arguments))), systemtable.Integers(types.Int2Vector, t.AttributeNumbers(g.Columns)),
+		types.Int(int64(len(g.Arguments))), columns,
 		types.String(arguments.String()), g.When.NodeTree(), systemtable.TextOrNull(g.OldTable),
 		systemtable.TextOrNull(g.NewTable), systemtable.ID(g.Parent))
 }

@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -17,11 +16,12 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
 			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
 			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl typndims`,
-		Lookups: "oid typname", References: "typrelid", Derived: elementsOfArrayNamed, Rows: typeRows,
+		Lookups: "oid typname", References: "typrelid typelem typarray", Schema: "typnamespace", Kind: "typtype",
+		Derived: elementsOfArrayNamed, Rows: typeRows,
 	},
-	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", Rows: enumRows},
+	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", IsSmall: true, Rows: enumRows},
 	"pg_aggregate": {Columns: aggregateColumns, Lookups: "aggfnoid", Rows: aggregateRows},
-	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Rows: procedureRows},
+	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Schema: "pronamespace", Rows: procedureRows},
 	"pg_operator": {
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
 			"oprnegate oprcode oprrest oprjoin",
@@ -64,9 +64,8 @@ func typeRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	oids, byOID := s.Wanted(0)
 	for _, t := range types.All() {
-		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
+		if !s.WantsID(0, catalog.ID(t.OID)) {
 			continue
 		}
 		schema, exists := installed.schemaOf(t.OID)
@@ -111,65 +110,89 @@ func inputOutput(t *types.T) [6]types.Datum {
 	}
 }
 
+// typeForm holds the columns of pg_type that do not depend on the name and the OIDs of a user-defined type.
+type typeForm struct {
+	size, byValue, kind, category, delimiter, alignment, storage, collation types.Datum
+	io                                                                      [6]types.Datum
+	// The remaining fields differ from those of formOf only for a domain, except for acl.
+	typmod, dimensions int64
+	notNull            bool
+	base               types.OID
+	value              catalog.StoredSQL
+	acl                types.Datum
+}
+
+func formOf(t *types.T, kind, category byte) *typeForm {
+	return &typeForm{
+		size: types.Int(int64(t.Size)), byValue: types.Bool(byValue(t)), kind: char(kind), category: char(category),
+		delimiter: char(t.Delimiter()), alignment: char(alignment(t)), storage: char(catalog.DefaultStorage(t)),
+		collation: systemtable.OID(t.CollationOID()), io: inputOutput(t), typmod: -1, acl: types.DNull,
+	}
+}
+
+// formsOf returns the forms of a type and of its array type.
+func formsOf(s *systemtable.Scan, d *catalog.Type) (own, array *typeForm, err error) {
+	t := d.T()
+	switch d.Form {
+	case catalog.DomainForm:
+		own = formOf(t, 'd', t.Category)
+		own.typmod, own.notNull, own.base = declaredTypmod(d.Base), d.NotNull(), d.Base.DeclaredOID()
+		if d.Base.Elem != nil && d.Base.Domain == 0 {
+			own.dimensions = 1
+		}
+		own.value, err = domainDefault(s, d)
+	case catalog.RangeForm:
+		own = formOf(t, 'r', 'R')
+	case catalog.MultirangeForm:
+		own = formOf(t, 'm', 'R')
+	case catalog.EnumForm:
+		own = formOf(t, 'e', 'E')
+	default:
+		own = formOf(t, 'c', 'C')
+	}
+	own.acl = grantsOf(s, d)
+	// A domain has an array type even if its base type, such as pg_node_tree, has none.
+	return own, formOf(cmp.Or(types.ArrayTypeOf(t), types.ArrayTypeOf(types.Text)), 'b', 'A'), err
+}
+
 // userTypeRows emits the rows of pg_type for user-defined types, row types and their array types.
 func userTypeRows(s *systemtable.Scan) error {
 	all, arrayNames, err := wantedTypes(s)
-	if err != nil {
+	if err != nil || len(all) == 0 {
 		return err
 	}
 	owners, err := roleIDs(s)
 	if err != nil {
 		return err
 	}
-	for _, d := range all {
-		t := d.T()
-		row := func(
-			id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID,
-			notNull bool, base types.OID, dflt catalog.StoredSQL,
-		) {
-			if id != 0 && s.WantsID(0, id) {
-				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
-				if id == d.ID {
-					acl = grantsOf(s, d)
-				}
-				dimensions := int64(0)
-				if kind == 'd' {
-					typmod = declaredTypmod(d.Base)
-					if d.Base.Elem != nil && d.Base.Domain == 0 {
-						dimensions = 1
-					}
-				}
-				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema),
-					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
-					char(category), types.Bool(false), types.Bool(true), char(t.Delimiter()), systemtable.ID(element),
-					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
-					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
-					systemtable.ID(relation),
-					types.Bool(notNull), systemtable.OID(base), s.Expression("typdefault", dflt, 0),
-					dflt.NodeTree(), acl, types.Int(dimensions))
-			}
+	// The row types of all relations have the same forms.
+	ofRow, ofRows, err := formsOf(s, &catalog.Type{
+		Header: catalog.Header{ID: catalog.RowTypeID(0)}, Form: catalog.RowForm, ArrayID: catalog.RowArrayID(0),
+	})
+	for i := 0; err == nil && i < len(all); i++ {
+		t, own, ofArray := &all[i], ofRow, ofRows
+		if t.defined != nil {
+			own, ofArray, err = formsOf(s, t.defined)
 		}
-		switch d.Form {
-		case catalog.DomainForm:
-			value, err := domainDefault(s, d)
-			if err != nil {
-				return err
+		owner := systemtable.ID(owners[t.owner])
+		row := func(id catalog.ID, name string, f *typeForm, element, array, relation catalog.ID) {
+			if id == 0 || !s.WantsID(0, id) {
+				return
 			}
-			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull(), d.Base.DeclaredOID(), value)
-		case catalog.RangeForm:
-			row(d.ID, d.Name, t, 'r', 'R', 0, d.ArrayID, 0, false, 0, "")
-		case catalog.MultirangeForm:
-			row(d.ID, d.Name, t, 'm', 'R', 0, d.ArrayID, 0, false, 0, "")
-		case catalog.EnumForm:
-			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
-		default:
-			row(d.ID, d.Name, t, 'c', 'C', 0, d.ArrayID, d.RelationID, false, 0, "")
+			shown := types.DNull
+			if f.value != "" {
+				shown = s.Expression("typdefault", f.value, 0)
+			}
+			s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(t.schema), owner, f.size, f.byValue, f.kind,
+				f.category, types.Bool(false), types.Bool(true), f.delimiter, systemtable.ID(element),
+				systemtable.ID(array), f.io[0], f.io[1], f.io[2], f.io[3], f.io[4], f.io[5], f.alignment, f.storage,
+				types.Int(f.typmod), f.collation, systemtable.ID(relation), types.Bool(f.notNull),
+				systemtable.OID(f.base), shown, f.value.NodeTree(), f.acl, types.Int(f.dimensions))
 		}
-		// A domain has the row even if its base type, such as pg_node_tree, has no arrays.
-		array := cmp.Or(types.ArrayTypeOf(t), types.ArrayTypeOf(types.Text))
-		row(d.ArrayID, arrayNames[d.ID], array, 'b', 'A', d.ID, 0, 0, false, 0, "")
+		row(t.id, t.name, own, 0, t.array, t.relation)
+		row(t.array, arrayNames[t.id], ofArray, t.id, 0, 0)
 	}
-	return nil
+	return err
 }
 
 // domainDefault returns a domain's default. If the domain has no default although its base domain has

@@ -1,8 +1,11 @@
 package systemtable
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
@@ -27,12 +30,22 @@ func (s *Scan) WantsID(n int, id catalog.ID) bool {
 	return !restricted || slices.ContainsFunc(values, func(v types.Datum) bool { return v.I == int64(id) })
 }
 
+// WantsKind reports whether the query's constraint on Definition.Kind admits any of some characters.
+func (s *Scan) WantsKind(kinds string) bool {
+	values, restricted := s.valuesOf(s.table.Virtual.Kind)
+	return !restricted || slices.ContainsFunc(values, func(v types.Datum) bool { return strings.ContainsAny(v.S, kinds) })
+}
+
 // Uses reports whether the query uses any of the named columns. The values of unused columns need not be computed.
 func (s *Scan) Uses(columns ...string) bool {
-	return s.used == nil || slices.ContainsFunc(s.used, func(id catalog.ColumnID) bool {
+	return slices.ContainsFunc(s.used, func(id catalog.ColumnID) bool {
 		return slices.Contains(columns, s.table.Columns[id-1].Name)
 	})
 }
+
+// HasWholeSchemas reports whether Relations and the like have returned all descriptors of each schema of which they
+// have returned any. One of them must have been called.
+func (s *Scan) HasWholeSchemas() bool { return !s.partial }
 
 // Relations returns the tables, views and sequences from which the rows that the query wants can come, ordered by ID.
 // It may return others too. Tables, Types, Functions and Schemas do the same for other kinds of descriptors.
@@ -61,8 +74,19 @@ func (s *Scan) Functions() ([]*catalog.Function, error) {
 // BuiltInFunctions returns the descriptions of the built-in functions, including the members of installed extensions,
 // that the query may want. A lookup column that is restricted must hold the OIDs or the names of functions.
 func (s *Scan) BuiltInFunctions() (functions []*catalog.Function, _ error) {
+	schemas, restricted := s.wantedSchemas()
+	isWanted := func(schema catalog.ID) bool { return !restricted || slices.Contains(schemas, schema) }
+	installed, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
+	if err != nil {
+		return nil, err
+	}
+	wanted := map[*types.Extension]bool{}
+	for _, f := range installed {
+		wanted[types.ExtensionNamed(f.Name)] = isWanted(f.Schema)
+	}
+	wanted[nil] = isWanted(catalog.PgCatalogSchemaID) // for the functions of no extension
 	for _, o := range types.AllFunctions() {
-		if o.Unlisted || !s.wantsFunction(o) {
+		if o.Unlisted || !s.wantsFunction(o) || !wanted[o.OID.Extension()] {
 			continue
 		}
 		f, err := catalog.BuiltInFunction(s.Ctx, s.Resolver, o)
@@ -108,6 +132,16 @@ func (s *Scan) Descriptor(id catalog.ID) catalog.Descriptor {
 	return nil
 }
 
+// ReferencedTable returns the table that a foreign key references, in the schema that the scan shows. It takes no lock,
+// so that the scan neither waits for a schema change nor blocks one.
+func (s *Scan) ReferencedTable(f *catalog.ForeignKey) (*catalog.Table, error) {
+	if t, ok := s.Descriptor(f.ReferencedTable).(*catalog.Table); ok {
+		return t, nil
+	}
+	return nil, cmp.Or(s.err, fmt.Errorf("systemtable: foreign key %s references the missing table %d", f.Name,
+		f.ReferencedTable))
+}
+
 // Find is like Resolver.Find, but an error ends the scan.
 func (s *Scan) Find(searches ...catalog.Search) []catalog.Descriptor {
 	found, err := s.Resolver.Find(s.Ctx, searches...)
@@ -141,7 +175,7 @@ func candidates[D catalog.Descriptor](s *Scan, list func(context.Context) ([]D, 
 	return catalog.Only[D](s.found), s.err
 }
 
-// searches translates the constraint on the first restricted lookup column.
+// searches translates the constraint on the first restricted lookup column, or else the one on the schema.
 func (s *Scan) searches() (searches []catalog.Search, restricted bool) {
 	isZero := func(v types.Datum) bool { return v.I == 0 }
 	for n, column := range s.table.Virtual.Lookups {
@@ -160,9 +194,29 @@ func (s *Scan) searches() (searches []catalog.Search, restricted bool) {
 				searches = append(searches, catalog.WithOID(catalog.ID(v.I)))
 			}
 		}
+		s.partial = true
 		return searches, true
 	}
-	return nil, false
+	schemas, restricted := s.wantedSchemas()
+	for _, id := range schemas {
+		searches = append(searches, catalog.Mentioning(id))
+	}
+	return searches, restricted
+}
+
+// wantedSchemas returns the schemas to which the query restricts Definition.Schema, and whether it restricts it at all.
+func (s *Scan) wantedSchemas() (ids []catalog.ID, restricted bool) {
+	values, restricted := s.valuesOf(s.table.Virtual.Schema)
+	for _, v := range values {
+		if s.table.Columns[s.table.Virtual.Schema-1].Type.Family == types.IntFamily {
+			ids = append(ids, catalog.ID(v.I))
+			continue
+		}
+		for _, d := range catalog.Only[*catalog.Schema](s.Find(catalog.Named(v.S))) {
+			ids = append(ids, d.ID)
+		}
+	}
+	return ids, restricted
 }
 
 // appendNamed appends the searches for a name in the schemas that the query wants.
@@ -170,18 +224,12 @@ func (s *Scan) appendNamed(searches []catalog.Search, name string) []catalog.Sea
 	if s.definition.Derived != nil {
 		searches = append(searches, s.definition.Derived(name)...)
 	}
-	schemas, restricted := s.valuesOf(s.table.Virtual.Schema)
+	schemas, restricted := s.wantedSchemas()
 	if !restricted {
 		return append(searches, catalog.Named(name))
 	}
 	for _, schema := range schemas {
-		if schema.S == "" {
-			searches = append(searches, catalog.NamedIn(catalog.ID(schema.I), name))
-			continue
-		}
-		for _, d := range catalog.Only[*catalog.Schema](s.Find(catalog.Named(schema.S))) {
-			searches = append(searches, catalog.NamedIn(d.ID, name))
-		}
+		searches = append(searches, catalog.NamedIn(schema, name))
 	}
 	return searches
 }

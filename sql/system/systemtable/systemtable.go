@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,8 +36,8 @@ type Scan struct {
 	firstReference int // the number of Definition.Lookups
 	constraints    []catalog.VirtualConstraint
 	used           []catalog.ColumnID
-	defaults       []types.Datum
-	ordinals       []int // position in the table of each column that Emit receives
+	sources        []int // for each column of the table, its position among the values of Emit, or -1
+	width          int   // the number of those values
 	row            []types.Datum
 	emit           func([]types.Datum) error
 	err            error
@@ -44,6 +45,7 @@ type Scan struct {
 	// found holds the descriptors that the constraints select, once searched and restricted are set.
 	found                []catalog.Descriptor
 	searched, restricted bool
+	partial              bool               // see HasWholeSchemas
 	last                 catalog.Descriptor // the last result of Descriptor
 }
 
@@ -83,13 +85,14 @@ func (s *Scan) Emit(values ...types.Datum) bool {
 	if s.err != nil {
 		return false
 	}
-	if len(values) != len(s.ordinals) {
-		s.err = fmt.Errorf("systemtable: a row of %d values for %d columns", len(values), len(s.ordinals))
+	if len(values) != s.width {
+		s.err = fmt.Errorf("systemtable: a row of %d values for %d columns", len(values), s.width)
 		return false
 	}
-	copy(s.row, s.defaults)
-	for i, v := range values {
-		s.row[s.ordinals[i]] = v
+	for _, id := range s.used {
+		if from := s.sources[id-1]; from >= 0 {
+			s.row[id-1].Set(&values[from])
+		}
 	}
 	s.err = s.emit(s.row)
 	return s.err == nil
@@ -117,8 +120,13 @@ type Definition struct {
 	Lookups string
 	// References names further lookup columns. They hold the OID of an object that the descriptor refers to, or 0.
 	References string
-	// Schema names the column with the name or OID of the descriptor's schema, if a lookup column holds names.
+	// Schema names the column with the name or OID of the descriptor's schema. It narrows a lookup by name, and selects
+	// the schema's descriptors if no lookup column is restricted.
 	Schema string
+	// Kind names the column for Scan.WantsKind.
+	Kind string
+	// IsSmall is catalog.VirtualTable.IsSmall.
+	IsSmall bool
 	// Derived, if set, returns further searches for a name that the table computes and no descriptor stores.
 	Derived func(name string) []catalog.Search
 	// Rows calls Emit for each row. Alternatively, Query is a SELECT from other system tables that yields Columns.
@@ -179,8 +187,9 @@ func Register(schema, columnList, gapList string, definitions map[string]Definit
 func define(t *catalog.Table, d Definition) {
 	defaults := make([]types.Datum, len(t.Columns))
 	ordinalOf := map[string]int{}
+	sources, all := make([]int, len(t.Columns)), make([]catalog.ColumnID, len(t.Columns))
 	for i, c := range t.Columns {
-		ordinalOf[c.Name] = i
+		ordinalOf[c.Name], sources[i], all[i] = i, -1, catalog.ColumnID(i+1)
 		if !c.NotNull {
 			defaults[i] = types.DNull
 		} else if c.Type.Family == types.ArrayFamily {
@@ -194,28 +203,35 @@ func define(t *catalog.Table, d Definition) {
 		}
 		return i
 	}
-	var ordinals []int
-	for name := range strings.FieldsSeq(d.Columns) {
-		ordinals = append(ordinals, ordinal(name))
+	supplied := strings.Fields(d.Columns)
+	for i, name := range supplied {
+		sources[ordinal(name)] = i
 	}
 	var lookups []catalog.ColumnID
 	for name := range strings.FieldsSeq(d.Lookups + " " + d.References) {
 		lookups = append(lookups, catalog.ColumnID(ordinal(name)+1))
 	}
-	firstReference, schema := len(strings.Fields(d.Lookups)), catalog.ColumnID(0)
-	if d.Schema != "" {
-		schema = catalog.ColumnID(ordinal(d.Schema) + 1)
+	firstReference := len(strings.Fields(d.Lookups))
+	optional := func(name string) catalog.ColumnID {
+		if name == "" {
+			return 0
+		}
+		return catalog.ColumnID(ordinal(name) + 1)
 	}
-	t.Virtual = &catalog.VirtualTable{Lookups: lookups, Schema: schema,
+	t.Virtual = &catalog.VirtualTable{Lookups: lookups, Schema: optional(d.Schema), Kind: optional(d.Kind),
+		IsSmall: d.IsSmall,
 		Rows: func(ctx context.Context, env *catalog.VirtualEnv, constraints []catalog.VirtualConstraint,
 			emit func([]types.Datum) error) error {
 			if d.Rows == nil {
 				return nil
 			}
 			s := &Scan{
-				Ctx: ctx, Resolver: env.Resolver, Session: env.Session, constraints: constraints, defaults: defaults,
-				ordinals: ordinals, row: make([]types.Datum, len(defaults)), emit: emit, table: t, definition: &d,
+				Ctx: ctx, Resolver: env.Resolver, Session: env.Session, constraints: constraints, sources: sources,
+				width: len(supplied), row: slices.Clone(defaults), emit: emit, table: t, definition: &d,
 				firstReference: firstReference, used: env.Columns,
+			}
+			if s.used == nil {
+				s.used = all
 			}
 			if err := d.Rows(s); err != nil {
 				return err
