@@ -46,6 +46,10 @@ bench.tpch: deps build ## compare TPC-H with PostgreSQL and write docs/benchmark
 bench.shapes: deps build ## compare typical statements with PostgreSQL and write docs/benchmarks/shapes.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -shapes
 
+bench.plans: deps build ## compare the rows that random queries read with PostgreSQL and write docs/benchmarks/plans.md
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/plans -queries $(or $(QUERIES),10000) \
+	  -publish $(CURDIR)/docs/benchmarks
+
 bench.streams: deps build ## measure the cost and the delay of changefeeds and logical replication
 	CAIRN_BINARY=$(abspath bin/cairn) $(GO) test -run '^$$' -bench . -benchtime 3x -timeout 0 ./test/cluster/streams
 

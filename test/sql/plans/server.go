@@ -1,0 +1,210 @@
+//go:build integration
+
+package plans
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
+)
+
+// way is how a client sends a query.
+type way string
+
+const (
+	asText     way = "text"
+	asUnnamed  way = "parameters"
+	asPrepared way = "prepared"
+)
+
+var ways = []way{asText, asUnnamed, asPrepared}
+
+// server is a connection to Cairn or to PostgreSQL. Its methods end the test if a statement fails.
+type server struct {
+	t       *testing.T
+	conn    *pgconn.PgConn
+	isCairn bool
+	// script receives the statements in a form that psql can run.
+	script io.Writer
+}
+
+// These queries return the table rows and index entries that have been read. In Cairn, the entries of a primary key's
+// index are the rows.
+const (
+	cairnCounter = `SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) +
+		(SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)`
+	postgresCounter = `SELECT sum(pg_stat_get_tuples_returned(oid) + pg_stat_get_tuples_fetched(oid))
+		FROM pg_class WHERE oid = ANY ('%s')`
+)
+
+func connect(t *testing.T, url string, isCairn bool, script io.Writer) *server {
+	conn, err := pgconn.Connect(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &server{t: t, conn: conn, isCairn: isCairn, script: script}
+}
+
+// rows runs statements that are not a part of the script, and returns the rows of the last one.
+func (s *server) rows(sql string) []string {
+	results, err := s.conn.Exec(s.t.Context(), sql).ReadAll()
+	if err != nil {
+		s.t.Fatalf("%s: %v", sql, err)
+	}
+	return lines(results[len(results)-1])
+}
+
+func lines(r *pgconn.Result) (lines []string) {
+	for _, row := range r.Rows {
+		lines = append(lines, string(bytes.Join(row, []byte("|"))))
+	}
+	return lines
+}
+
+func (s *server) exec(statements ...string) {
+	for _, sql := range statements {
+		fmt.Fprintf(s.script, "%s;\n", sql)
+		s.rows(sql)
+	}
+}
+
+func (s *server) copy(t *table, first, end int) {
+	sql, data := "COPY "+t.name+" FROM STDIN", t.text(first, end)
+	fmt.Fprintf(s.script, "%s;\n%s\\.\n", sql, data)
+	if _, err := s.conn.CopyFrom(s.t.Context(), strings.NewReader(data), sql); err != nil {
+		s.t.Fatalf("%s: %v", sql, err)
+	}
+}
+
+// install replaces the tables of the previous round.
+func (s *server) install(d *database) {
+	s.exec("DROP SCHEMA IF EXISTS generated CASCADE", "CREATE SCHEMA generated", "SET search_path = generated")
+	s.exec(d.enums...)
+	loaded := 0
+	for _, t := range d.tables {
+		s.exec(t.definition())
+		s.copy(t, 0, d.analyzedRows(t))
+		loaded += d.analyzedRows(t)
+	}
+	s.exec(d.indexes...)
+	if s.isCairn { // Rows that are counted only after ANALYZE would make the tables due for another.
+		wait.Until(s.t, "the rows to be counted", func() bool {
+			return s.rows("SELECT sum(n_tup_ins) FROM pg_stat_user_tables")[0] == strconv.Itoa(loaded)
+		})
+	}
+	for _, t := range d.tables {
+		s.exec("VACUUM ANALYZE " + t.name)
+		if s.isCairn { // It may collect statistics to correct a plan.
+			s.exec("ALTER TABLE " + t.name + " RESET (autovacuum_enabled)")
+		}
+		s.copy(t, d.analyzedRows(t), t.rows)
+	}
+	s.exec("SET statement_timeout = '30s'")
+	counter := cairnCounter
+	if !s.isCairn {
+		s.exec("SET max_parallel_workers_per_gather = 0") // Workers report their counts later.
+		counter = fmt.Sprintf(postgresCounter,
+			s.rows("SELECT array_agg(oid) FROM pg_class WHERE relnamespace = 'generated'::regnamespace")[0])
+	}
+	s.rows("PREPARE counter AS " + counter)
+}
+
+// rowsRead returns the table rows and index entries that the server reads during a call.
+func (s *server) rowsRead(call func()) int64 {
+	counted := func() int64 {
+		if !s.isCairn {
+			s.rows("SELECT pg_stat_force_next_flush()")
+		}
+		n, err := strconv.ParseInt(s.rows("EXECUTE counter")[0], 10, 64)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		return n
+	}
+	before := counted()
+	call()
+	return counted() - before
+}
+
+// outcome describes the measured executions of a query.
+type outcome struct {
+	// results has the rows of each execution that has finished. The first one that does not ends the sequence.
+	results [][]string
+	// first and last are the rows that the first and the last execution with the final constants have read. last is that
+	// of the canceled execution if there is one.
+	first, last int64
+}
+
+// run performs the executions of a query.
+func (s *server) run(q *query) (o outcome) {
+	if q.way == asPrepared {
+		fmt.Fprintf(s.script, "PREPARE q AS %s;\n", q.sql)
+		if _, err := s.conn.Prepare(s.t.Context(), "q", q.sql, nil); err != nil {
+			s.t.Fatalf("%s: %v", q.sql, err)
+		}
+		defer s.exec("DEALLOCATE q")
+	}
+	firstMeasured := len(q.executions) - measuredExecutions
+	for i, parameters := range q.executions {
+		var rows []string
+		finished := true
+		if i > firstMeasured && !s.isCairn && q.way != asPrepared { // PostgreSQL would choose the same plan again.
+			rows = o.results[i-1]
+		} else {
+			o.last = s.rowsRead(func() { rows, finished = s.execute(q, parameters) })
+		}
+		if i <= firstMeasured {
+			o.first = o.last
+		}
+		if !finished {
+			break
+		}
+		o.results = append(o.results, rows)
+	}
+	return o
+}
+
+// execute returns the rows of one execution, or false if it has exceeded statement_timeout.
+func (s *server) execute(q *query, parameters []string) (rows []string, finished bool) {
+	var values [][]byte
+	var literals, quoted []string
+	for _, p := range parameters {
+		values, literals, quoted = append(values, []byte(p)), append(literals, literal(p)), append(quoted, "'"+p+"'")
+	}
+	var result *pgconn.Result
+	switch ctx := s.t.Context(); q.way {
+	case asText:
+		fmt.Fprintf(s.script, "%s;\n", q.with(parameters))
+		results, err := s.conn.Exec(ctx, q.with(parameters)).ReadAll()
+		result = &pgconn.Result{Err: err}
+		if err == nil {
+			result = results[0]
+		}
+	case asUnnamed:
+		fmt.Fprintf(s.script, "%s \\bind %s \\g\n", q.sql, strings.Join(quoted, " "))
+		result = s.conn.ExecParams(ctx, q.sql, values, nil, nil, nil).Read()
+	case asPrepared:
+		fmt.Fprintf(s.script, "EXECUTE q%s;\n", strings.TrimSuffix("("+strings.Join(literals, ", ")+")", "()"))
+		result = s.conn.ExecPrepared(ctx, "q", values, nil, nil).Read()
+	}
+	if e, ok := errors.AsType[*pgconn.PgError](result.Err); ok && e.Code == "57014" {
+		return nil, false
+	}
+	if result.Err != nil {
+		s.t.Fatalf("%s: %v", q.with(parameters), result.Err)
+	}
+	return lines(result), true
+}
+
+// explain returns the plan for the final constants of a query.
+func (s *server) explain(q *query) string {
+	return strings.Join(s.rows("EXPLAIN "+q.with(q.executions[len(q.executions)-1])), "\n")
+}
