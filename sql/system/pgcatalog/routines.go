@@ -99,8 +99,8 @@ func signatureOf(f *catalog.Function) (signature, error) {
 // emitRoutine emits the row of pg_proc for a routine.
 func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) (err error) {
 	var g signature
-	if s.Uses("provariadic", "pronargs", "pronargdefaults", "prorettype", "proargtypes", "proallargtypes", "proargmodes",
-		"proargnames", "proargdefaults") {
+	if s.Uses("provariadic", "pronargs", "pronargdefaults", "prorettype", "proargtypes", "proallargtypes",
+		"proargmodes", "proargnames", "proargdefaults") {
 		if g, err = signatureOf(f); err != nil {
 			return err
 		}

@@ -23,12 +23,16 @@ var statisticsTables = map[string]systemtable.Definition{
 			stakind2 stavalues2 stakind3 stanumbers3`,
 		Lookups: "starelid", Rows: statisticRows,
 	},
-	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Schema: "schemaname", Rows: tableStatRows},
-	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Schema: "schemaname", Rows: tableStatRows},
+	"pg_stat_all_tables":  tableStatistics,
+	"pg_stat_user_tables": tableStatistics,
 	"pg_stat_all_indexes": {
 		Columns: "relid indexrelid schemaname relname indexrelname idx_scan last_idx_scan idx_tup_read",
 		Lookups: "relid indexrelid relname indexrelname", Schema: "schemaname", Rows: indexStatRows,
 	},
+}
+
+var tableStatistics = systemtable.Definition{
+	Columns: tableStatColumns, Lookups: "relid relname", Schema: "schemaname", Rows: tableStatRows,
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze

@@ -19,7 +19,9 @@ var typeTables = map[string]systemtable.Definition{
 		Lookups: "oid typname", References: "typrelid typelem typarray", Schema: "typnamespace", Kind: "typtype",
 		Derived: elementsOfArrayNamed, Rows: typeRows,
 	},
-	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", IsSmall: true, Rows: enumRows},
+	"pg_enum": {
+		Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", IsSmall: true, Rows: enumRows,
+	},
 	"pg_aggregate": {Columns: aggregateColumns, Lookups: "aggfnoid", Rows: aggregateRows},
 	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Schema: "pronamespace", Rows: procedureRows},
 	"pg_operator": {

@@ -33,7 +33,8 @@ func (s *Scan) WantsID(n int, id catalog.ID) bool {
 // WantsKind reports whether the query's constraint on Definition.Kind admits any of some characters.
 func (s *Scan) WantsKind(kinds string) bool {
 	values, restricted := s.valuesOf(s.table.Virtual.Kind)
-	return !restricted || slices.ContainsFunc(values, func(v types.Datum) bool { return strings.ContainsAny(v.S, kinds) })
+	isWanted := func(v types.Datum) bool { return strings.ContainsAny(v.S, kinds) }
+	return !restricted || slices.ContainsFunc(values, isWanted)
 }
 
 // Uses reports whether the query uses any of the named columns. The values of unused columns need not be computed.

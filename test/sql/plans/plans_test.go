@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	wanted = flag.Int("queries", 0, "measure this many queries, and check their ratios; by default, a few on small tables")
+	wanted = flag.Int("queries", 0, "check the ratios of this many queries; by default, run a few on small tables")
 	only   = flag.Int("query", 0, "run only the query with this number in the first round, and show its plans")
 	shown  = flag.Int("shown", 20, "the number of bad queries to show")
 	script = flag.String("script", "", "write Cairn's statements to this file, for psql")
@@ -47,7 +47,7 @@ type comparison struct {
 	measured              distribution
 }
 
-// TestPlans compares the results of generated queries with PostgreSQL's, and in a full run also the rows that they read.
+// TestPlans compares the results of generated queries with PostgreSQL's, and in a full run also the rows read.
 func TestPlans(t *testing.T) {
 	seed := tier.Seed(t)
 	c := &comparison{t: t, postgresURL: oracle.StartPostgres(t), script: io.Discard,

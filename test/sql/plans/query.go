@@ -136,8 +136,8 @@ var shapes = []shape{
 	}},
 	{"latest of each", func(b *builder, t, from string) string {
 		key := t + "." + oneOf(b.Rand, b.sources[0].with(reference)...).name
-		return fmt.Sprintf("SELECT DISTINCT ON (%[1]s) %[2]s.title %[3]s ORDER BY %[1]s, %[2]s.created_at DESC LIMIT 50",
-			key, t, from)
+		return fmt.Sprintf("SELECT DISTINCT ON (%[1]s) %[2]s.title %[3]s ORDER BY %[1]s, %[2]s.created_at DESC", key, t,
+			from) + " LIMIT 50"
 	}},
 }
 
@@ -250,7 +250,8 @@ func (b *builder) condition(s source) string {
 	case kind == 0:
 		return fmt.Sprintf("%s IN (%s, %s, %s)", name, p(nil), p(nil), p(nil))
 	case kind == 1:
-		return name + " = ANY (" + p(func(v string) string { return "{" + v + "," + oneOf(b.Rand, c.values...) + "}" }) + ")"
+		pair := p(func(v string) string { return "{" + v + "," + oneOf(b.Rand, c.values...) + "}" })
+		return name + " = ANY (" + pair + ")"
 	case kind == 2 && c.usage == category:
 		return name + " <> " + p(nil)
 	}

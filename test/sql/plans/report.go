@@ -130,17 +130,17 @@ func (d distribution) chart() string {
 				left, y, length, series.color, left+length+4, y+9, n, d.percent(n))
 		}
 	}
-	fmt.Fprintf(&b, `<text x="%d" y="16" fill="#555">queries by the rows read, relative to PostgreSQL</text>`+"\n</svg>\n",
-		left+220)
+	fmt.Fprintf(&b, `<text x="%d" y="16" fill="#555">queries by the rows read, relative to PostgreSQL</text>`, left+220)
+	b.WriteString("\n</svg>\n")
 	return b.String()
 }
 
 const introduction = `# The quality of plans
 
 [A generator](../contributing.md#the-generator-of-plans) runs an application's queries on one node of Cairn and on
-PostgreSQL %s. The data is skewed and correlated, and up to 8%% of it is newer than the statistics. Most queries run with
-other constants first, and then five times with the same ones. Each ratio is the number of table rows and index entries
-that Cairn has read in the fifth execution, divided by PostgreSQL's. It says nothing about the time for a row.
+PostgreSQL %s. The data is skewed and correlated, and up to 8%% of it is newer than the statistics. Most queries run
+with other constants first, and then five times with the same ones. Each ratio is the number of table rows and index
+entries that Cairn has read in the fifth execution, divided by PostgreSQL's.
 
 The page covers %d queries that read at least %d rows on either server, out of %d from the seeds %d to %d. The goal is
 that at most %g%% have a ratio over %d, and none one over %d. ` + "`make bench NAME=plans`" + ` regenerates this page.

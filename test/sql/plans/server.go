@@ -138,8 +138,8 @@ func (s *server) rowsRead(call func()) int64 {
 type outcome struct {
 	// results has the rows of each execution that has finished. The first one that does not ends the sequence.
 	results [][]string
-	// first and last are the rows that the first and the last execution with the final constants have read. last is that
-	// of the canceled execution if there is one.
+	// first and last are the rows that the first and the last execution with the final constants have read. last is
+	// that of the canceled execution if there is one.
 	first, last int64
 }
 
