@@ -93,7 +93,7 @@ type fetcher struct {
 	sharedStats *fetchStats // if set, used instead of ownStats
 }
 
-// fetchStats counts a fetcher's reads in one execution, for EXPLAIN ANALYZE.
+// fetchStats counts a fetcher's reads in one execution. Only pairs is kept without Env.Statistics.
 type fetchStats struct {
 	execution                     uint64
 	pairs, bytes, fragmentResults atomic.Int64
@@ -411,13 +411,19 @@ func (f *fetcher) count(responses []kvpb.Response) {
 			fragmentBytes += r.Int - int64(len(r.FragmentResult))
 		}
 	}
-	f.uncounted += pairs
+	f.countPairs(pairs)
 	if f.rt.env.Statistics {
 		to := f.stats()
-		to.pairs.Add(pairs)
 		to.bytes.Add(f.bytesOf(responses) + fragmentBytes)
 		to.fragmentResults.Add(fragmentResults)
 	}
+}
+
+// countPairs counts rows or index entries that the fetcher has read.
+func (f *fetcher) countPairs(pairs int64) {
+	f.stats().pairs.Add(pairs)
+	f.rt.pairsRead.Add(pairs)
+	f.uncounted += pairs
 }
 
 func (f *fetcher) close() {
