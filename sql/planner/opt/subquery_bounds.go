@@ -39,8 +39,9 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 	// As in PostgreSQL, a subquery with several rows is an error only if a sequential scan has a row to compare with,
 	// but always for an index scan. A shape is often looked up by a name that is not unique.
 	call, isCall := c.(*plan.Call)
+	columns := plan.ColumnIDsOf(key)
 	usesIndex := (isCall && call.Function.Meaning == types.SpatialOverlap) ||
-		slices.ContainsFunc(plan.ColumnIDsOf(key), o.isOfLargeTable)
+		slices.ContainsFunc(columns, o.isOfLargeTable) || slices.ContainsFunc(columns, o.narrowsCatalog)
 	hoisted := plan.MapChildren(c, func(value plan.Scalar) plan.Scalar {
 		if !plan.HasSubquery(value) || (!usesIndex && o.mayHaveSeveralRows(value)) || !o.Apply(plan.HoistBounds) {
 			return value
@@ -71,10 +72,11 @@ func (o *optimizer) hoistRow(let *plan.Let, items []plan.Item) (plan.Scalar, []p
 // been computed, or nil. input yields the rows.
 func (o *optimizer) searchedOperand(c plan.Scalar, input plan.Node) (key plan.Scalar) {
 	own := plan.ColumnSetOf(input.Output()...)
-	var isComparison bool
+	var isComparison, isEquality bool
 	switch x := c.(type) {
 	case *plan.Call:
 		isComparison = x.Function.Comparison() != "" && x.Function.Comparison() != types.NotEqual
+		isEquality = x.Function.IsEquality()
 	case *plan.InList:
 		isComparison = !x.Negated
 	case *plan.AnyAll:
@@ -94,6 +96,7 @@ func (o *optimizer) searchedOperand(c plan.Scalar, input plan.Node) (key plan.Sc
 	column := indexedColumn(key, own)
 	switch {
 	case isComparison && column != nil && (o.isIndexed(column.ID) || indexBeginsWith(input, column.ID)):
+	case isEquality && column != nil && o.narrowsCatalog(column.ID):
 	case isComparison && column == nil && slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInIndexExpression):
 	case !slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInInvertedIndex):
 		return nil
@@ -135,6 +138,12 @@ func (o *optimizer) isInInvertedIndex(id plan.ColumnID) bool {
 			return k.Column == m.Attribute || slices.Contains(t.Column(k.Column).Uses, m.Attribute)
 		})
 	})
+}
+
+// narrowsCatalog reports whether a system table generates fewer rows if it knows the value of a column.
+func (o *optimizer) narrowsCatalog(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	return o.isCatalogLookup(id) || (m.Source != nil && m.Source.IsVirtual() && m.Source.Virtual.Schema == m.Attribute)
 }
 
 // isIndexed reports whether a column comes from a table and is a key column of one of its indexes.
