@@ -105,8 +105,8 @@ var panels = map[string]string{
 		WHERE $1::text IN ('', database) AND $2::text IN ('', queryid::text) ORDER BY valid, pinned_at DESC LIMIT 100`,
 	"statement": `SELECT query FROM pg_cairn.statements WHERE ` + chosenStatement,
 	"statement-plans": `
-		SELECT query, planid::text, plan, hints, first_executed, last_executed, calls, mean_exec_time, regressed, pinned,
-			misestimated, corrects::text, index_advice
+		SELECT query, planid::text, plan, hints, first_executed, last_executed, calls, mean_exec_time, regressed,
+			pinned, misestimated, corrects::text, index_advice
 		FROM pg_cairn.plan_history WHERE ` + chosenStatement + ` ORDER BY first_executed`,
 	"statement-periods": `
 		SELECT planid::text, period_start, calls, total_exec_time, rows, errors FROM pg_cairn.statement_history

@@ -61,12 +61,15 @@ type RowChanges struct {
 	Unindexed int64
 	// Rekeyed counts the updated rows whose primary key has changed.
 	Rekeyed int64
-	// Unexpected is a number of rows that a statement has met although the statistics did not predict them, or 0.
-	Unexpected int64
 
 	// analyzed has the rows among these that an analysis in their own transaction has seen.
 	analyzed growth
+	// unexpected is set by MarkUnexpected.
+	unexpected int64
 }
+
+// MarkUnexpected records that a statement has met a number of rows that the statistics did not predict.
+func (c *RowChanges) MarkUnexpected(rows int64) { c.unexpected = max(1, rows) }
 
 // growth counts inserted and deleted rows.
 type growth struct{ inserted, deleted int64 }
@@ -227,7 +230,7 @@ func (m *Manager) CountChanges(
 			counters.Modified += c.Rows()
 			counters.Unindexed += c.Unindexed
 			counters.Unchecked += c.Rows()
-			if (counters.left() < 0 || counters.mayExplain(c.Unexpected)) && counters.Job == 0 {
+			if (counters.left() < 0 || counters.mayExplain(c.unexpected)) && counters.Job == 0 {
 				if counters.Job, err = ask(ctx, t, c.Table); err != nil {
 					return err
 				}

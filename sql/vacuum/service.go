@@ -80,7 +80,7 @@ func (v *Service) Suspect(unexpected map[catalog.ID]int64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for id, rows := range unexpected {
-		v.pendingLocked(id).Unexpected = max(1, rows)
+		v.pendingLocked(id).MarkUnexpected(rows)
 		v.chore.RunWithin(urgentFlushInterval)
 	}
 }

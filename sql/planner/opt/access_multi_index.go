@@ -107,7 +107,7 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 		for _, ix := range o.indexesFor(scan, nil) {
 			if !ix.Unique && len(ix.Columns) == 1 && ix.Encoding != catalog.PrimaryEncoding &&
 				plan.FindColumn(scan.Columns, ix.Columns[0].Column) == k.column {
-				all = append(all, found{ix, i, rows / o.distinctValues(scan.Table, ix.Columns[0].Column, rows)})
+				all = append(all, found{ix, i, rows * o.selectivity(scan.Filter[i:i+1])})
 				break
 			}
 		}
@@ -125,7 +125,7 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 			id := o.NewColumn(column.Name, column.Type)
 			key, s.Columns = append(key, id), append(s.Columns, plan.TableColumn{ID: id, Column: k.Column})
 		}
-		costed(s, f.rows, startCost, startCost+f.rows*0.8)
+		o.withFoundCost(costed(s, f.rows, startCost, startCost+f.rows*0.8))
 		if side == 0 {
 			join.Left, join.EqualLeft = s, key
 		} else {

@@ -44,18 +44,16 @@ func (o *optimizer) predictedValue(s plan.Scalar) (*plan.Constant, bool) {
 // such as now(). It leaves parameters alone, because an estimate that uses their values must record an assumption.
 func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 	x := o.binder.Fold(plan.MapChildren(s, o.predict, func(n plan.Node) plan.Node { return n }))
-	isStable := false
+	mayBeKnown := false
 	switch e := x.(type) {
-	case *plan.DomainValue:
-		return e.Input
-	case *plan.Extremum:
-		isStable = plan.AllConstant(e.Arguments)
+	case *plan.Extremum, *plan.DomainValue:
+		mayBeKnown = true
 	case *plan.Call:
-		isStable = e.Function.Volatility == 's' && plan.AllConstant(e.Arguments)
+		mayBeKnown = e.Function.Volatility == 's' && plan.AllConstant(e.Arguments)
 	case *plan.Cast:
-		isStable = e.Cast.Volatility == 's' && plan.AllConstant([]plan.Scalar{e.Input})
+		mayBeKnown = e.Cast.Volatility == 's' && plan.AllConstant([]plan.Scalar{e.Input})
 	}
-	if !isStable {
+	if !mayBeKnown {
 		return x
 	}
 	if d, ok := valueOf(x).evaluate(o.logical.Types, nil); ok {
@@ -131,30 +129,31 @@ func valueOfCall(e *plan.Call) valueFunc {
 	if !isHarmless || f.Routine != nil || f.Eval == nil || f.Kind != types.ScalarFunction {
 		return nil
 	}
-	return valueWith(e.Arguments, func(c *types.Context, args []types.Datum) (types.Datum, error) {
-		return f.Call(withoutWarnings(c), args)
+	return valueOfOperands(e.Arguments, func(c *types.Context, args []types.Datum) (types.Datum, bool) {
+		d, err := f.Call(withoutWarnings(c), args)
+		return d, err == nil
 	})
 }
 
-// valueOfExtremum is valueOf for GREATEST or LEAST. Such an expression is the bound for comparing a column without a
-// time zone with now(). See compareInKeyType.
+// valueOfExtremum handles GREATEST and LEAST, which bound the comparison of a column without a time zone with now().
+// See compareInKeyType.
 func valueOfExtremum(e *plan.Extremum) valueFunc {
-	return valueWith(e.Arguments, func(_ *types.Context, args []types.Datum) (types.Datum, error) {
+	return valueOfOperands(e.Arguments, func(_ *types.Context, args []types.Datum) (types.Datum, bool) {
 		result := types.DNull
 		for _, v := range args {
 			if !v.Null && (result.Null || (types.Compare(e.T, v, result) < 0) == e.Least) {
 				result = v
 			}
 		}
-		return result, nil
+		return result, true
 	})
 }
 
-// valueWith returns the function that applies f to the values of some arguments, or nil if valueOf does for one.
-func valueWith(arguments []plan.Scalar, f types.EvalFunc) valueFunc {
-	operands := make([]valueFunc, len(arguments))
-	for i, a := range arguments {
-		operands[i] = valueOf(a)
+// valueOfOperands returns the function that calls combine with the values of some expressions, or nil.
+func valueOfOperands(list []plan.Scalar, combine valueFunc) valueFunc {
+	operands := make([]valueFunc, len(list))
+	for i, s := range list {
+		operands[i] = valueOf(s)
 		if operands[i] == nil {
 			return nil
 		}
@@ -166,8 +165,7 @@ func valueWith(arguments []plan.Scalar, f types.EvalFunc) valueFunc {
 				return types.Datum{}, false
 			}
 		}
-		d, err := f(c, args)
-		return d, err == nil
+		return combine(c, args)
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 )
 
 // This file turns an execution into plan.Findings, and applies those to the next search. The idea is that of DB2's LEO
-// (Stillger et al., VLDB 2001). The costs of accesses are corrected besides the numbers of rows, because a plan can also
-// go wrong by not stopping as early as expected.
+// (Stillger et al., VLDB 2001). The costs of accesses are corrected besides the numbers of rows, because a plan can
+// also go wrong by not stopping as early as expected.
 
 // An execution is misestimated if it reads at least minMisestimatedPairs, and misestimatedFactor times as many as its
 // whole estimated cost would allow.
@@ -37,21 +37,21 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 	}
 	f := &plan.Findings{Rows: map[plan.RelationSet]float64{}, Costs: map[plan.AccessKey]float64{}}
 	unexpected = map[catalog.ID]int64{}
-	blame := func(t *catalog.Table, rows int64) {
-		if known, ok := unexpected[t.ID]; !ok || rows < known {
-			unexpected[t.ID] = rows
+	blame := func(table catalog.ID, rows int64) {
+		if known, ok := unexpected[table]; !ok || rows < known {
+			unexpected[table] = rows
 		}
 	}
 	for _, n := range nodes {
 		rows, isFetched := fetched[n.Node]
-		key, table := accessKeyOf(n.Node)
-		if key.Relation != 0 && (n.Pairs+rows)*misestimatedFactor >= total {
+		key := accessKeyOf(n.Node)
+		if key.Table != 0 && (n.Pairs+rows)*misestimatedFactor >= total {
 			cost := float64(n.Pairs) + float64(rows)*lookupCost
 			if key.Outer != 0 {
 				cost += float64(n.Pairs) * lookupCost
 			}
 			f.Costs[key] += cost
-			blame(table, n.Pairs)
+			blame(key.Table, n.Pairs)
 		}
 		if isFetched || !yieldsRelations(n.Node) || n.Loops != 1 || n.Rows < int64(n.Node.Estimated().Rows) {
 			continue
@@ -59,7 +59,7 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 		if set := relationsOf(n.Node); set != 0 && !plan.SimilarRows(float64(n.Rows), n.Node.Estimated().Rows) {
 			f.Rows[set] = math.Max(f.Rows[set], float64(n.Rows))
 			if _, isScan := n.Node.(*plan.Scan); isScan {
-				blame(table, n.Rows)
+				blame(key.Table, n.Rows)
 			}
 		}
 	}
@@ -94,18 +94,18 @@ func isFetch(n plan.Node) bool {
 	return ok
 }
 
-// accessKeyOf identifies a scan or a lookup join, and returns its table. The key is zero for other nodes.
-func accessKeyOf(n plan.Node) (plan.AccessKey, *catalog.Table) {
+// accessKeyOf identifies a scan or a lookup join. The key is zero for other nodes.
+func accessKeyOf(n plan.Node) plan.AccessKey {
 	switch x := n.(type) {
 	case *plan.Scan:
 		if x.Search != nil {
-			return plan.AccessKey{Relation: x.Relation}, x.Table
+			return plan.AccessKey{Table: x.Table.ID}
 		}
-		return plan.AccessKey{Relation: x.Relation, Index: x.Index.ID, Whole: x.Spans == nil}, x.Table
+		return plan.AccessKey{Table: x.Table.ID, Index: x.Index.ID, Whole: x.Spans == nil}
 	case *plan.LookupJoin:
-		return plan.AccessKey{Relation: x.Relation, Index: x.Index.ID, Outer: relationsOf(x.Input)}, x.Table
+		return plan.AccessKey{Table: x.Table.ID, Index: x.Index.ID, Outer: relationsOf(x.Input)}
 	}
-	return plan.AccessKey{}, nil
+	return plan.AccessKey{}
 }
 
 // withFoundRows raises the estimated rows of a scan, or of a join of the given parts, to those that it has yielded.
@@ -130,8 +130,7 @@ func (o *optimizer) withFoundCost(n plan.Node) plan.Node {
 	if isFetch(n) {
 		access = n.Inputs()[0]
 	}
-	key, _ := accessKeyOf(access)
-	cost, estimate := o.options.Findings.Costs[key], n.Estimated()
+	cost, estimate := o.options.Findings.Costs[accessKeyOf(access)], n.Estimated()
 	estimate.Startup, estimate.Cost = estimate.Startup+cost, estimate.Cost+cost
 	return n
 }

@@ -16,9 +16,9 @@ type Observed struct {
 // RelationSet has bit n set for the RelationID n. It omits those above 63.
 type RelationSet uint64
 
-// AccessKey identifies a way to read a relation, in any plan of one statement.
+// AccessKey identifies a way to read a table, in any plan of one statement.
 type AccessKey struct {
-	Relation RelationID
+	Table catalog.ID
 	// Index is 0 for a search of inverted indexes. Whole is set if all of the index is read.
 	Index catalog.IndexID
 	Whole bool

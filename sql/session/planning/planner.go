@@ -116,7 +116,8 @@ func (pl *Planner) BindContext(
 // bindRequest is BindContext for a request.
 func (pl *Planner) bindRequest(ctx context.Context, r catalog.Resolver, request *Request) *bind.Context {
 	c := pl.BindContext(ctx, r, request.Source.Text, request.Types)
-	c.AutoParameters, c.Values, c.Literals, c.Findings = request.Open, request.Values, request.Literals, request.Findings
+	c.AutoParameters, c.Literals = request.Open, request.Literals
+	c.Values, c.Findings = request.Values, request.Findings
 	return c
 }
 

@@ -28,8 +28,8 @@ import (
 // A literal is either open or fixed. An open literal becomes a parameter, so the plan is valid for all its values. A
 // literal on which binding or planning may depend is fixed, which means that it is part of the cache key.
 //
-// Comments often hold a trace ID that differs for each query. The caches therefore see a text whose comments are masked,
-// which also keeps one session's comments from the others. A statement then gets its own text back.
+// Comments often hold a trace ID that differs for each query. The caches therefore see a text whose comments are
+// masked, which also keeps one session's comments from the others. A statement then gets its own text back.
 
 // Cache holds the syntax trees of a node, keyed by query string or by fingerprint.
 type Cache struct {
