@@ -62,7 +62,8 @@ func TestRowsReadAreCounted(t *testing.T) {
 		"INSERT INTO t SELECT i, i / 10, i FROM generate_series(1, 5000) i",
 	}
 	reads := []string{
-		"SELECT sum(v) FROM t", "/*+ IndexScan(t t_k_idx) */ SELECT v FROM t WHERE k = 7", "SELECT v FROM t WHERE id = 1",
+		"SELECT sum(v) FROM t", "/*+ IndexScan(t t_k_idx) */ SELECT v FROM t WHERE k = 7",
+		"SELECT v FROM t WHERE id = 1",
 	}
 	for _, sql := range append(statements, slices.Repeat(reads, 4)...) {
 		if _, err := conn.Exec(t.Context(), sql); err != nil {
