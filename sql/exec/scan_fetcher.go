@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -36,6 +37,10 @@ type fetcher struct {
 	rt      *runtime
 	table   *catalog.Table
 	reverse bool
+	// sequential is set if the statistics views count the rows as those of a sequential scan. uncounted is the number
+	// of rows and index entries that they do not show yet.
+	sequential bool
+	uncounted  int64
 	// view replaces the read view of the execution, unless it is nil.
 	view *txn.View
 	lock plan.Locking
@@ -124,11 +129,22 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
+		first := f.spans[0].start
 		if err := f.fetch(ctx); err != nil {
 			return nil, err
 		}
+		f.publishCount(first)
 	}
 	return f.page, nil
+}
+
+// publishCount adds the uncounted entries to the statistics views, for the index that contains a key.
+func (f *fetcher) publishCount(key []byte) {
+	if counts := f.rt.env.Scans; counts != nil && f.uncounted > 0 {
+		_, index, _, _ := keys.DecodeIndex(key)
+		counts.AddRows(f.table, catalog.IndexID(index), f.sequential, f.uncounted)
+	}
+	f.uncounted = 0
 }
 
 func (f *fetcher) clearPage() {
@@ -431,6 +447,7 @@ func (f *fetcher) count(responses []kvpb.Response) {
 func (f *fetcher) countPairs(pairs int64) {
 	f.stats().pairs.Add(pairs)
 	f.rt.pairsRead.Add(pairs)
+	f.uncounted += pairs
 }
 
 func (f *fetcher) close() {

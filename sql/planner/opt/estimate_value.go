@@ -12,7 +12,9 @@ import (
 
 // sameOrder reports whether values of two types can be compared with each other without conversion.
 func sameOrder(a, b *types.T) bool {
-	return a.OID == b.OID || (plan.IsText(a) && plan.IsText(b)) || (plan.IsInteger(a) && plan.IsInteger(b))
+	both := func(is func(*types.T) bool) bool { return is(a) && is(b) }
+	isNetwork := func(t *types.T) bool { return t.OID == types.InetOID || t.OID == types.CidrOID }
+	return a.OID == b.OID || both(plan.IsText) || both(plan.IsInteger) || both(isNetwork)
 }
 
 // predictedValue returns the value that an expression will probably have during execution, and false if that cannot be
@@ -42,14 +44,16 @@ func (o *optimizer) predictedValue(s plan.Scalar) (*plan.Constant, bool) {
 // such as now(). It leaves parameters alone, because an estimate that uses their values must record an assumption.
 func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 	x := o.binder.Fold(plan.MapChildren(s, o.predict, func(n plan.Node) plan.Node { return n }))
-	isStable := false
+	mayBeKnown := false
 	switch e := x.(type) {
+	case *plan.Extremum, *plan.DomainValue:
+		mayBeKnown = true
 	case *plan.Call:
-		isStable = e.Function.Volatility == 's' && plan.AllConstant(e.Arguments)
+		mayBeKnown = e.Function.Volatility == 's' && plan.AllConstant(e.Arguments)
 	case *plan.Cast:
-		isStable = e.Cast.Volatility == 's' && plan.AllConstant([]plan.Scalar{e.Input})
+		mayBeKnown = e.Cast.Volatility == 's' && plan.AllConstant([]plan.Scalar{e.Input})
 	}
-	if !isStable {
+	if !mayBeKnown {
 		return x
 	}
 	if d, ok := valueOf(x).evaluate(o.logical.Types, nil); ok {
@@ -87,6 +91,10 @@ func valueOf(s plan.Scalar) valueFunc {
 		return valueOfCast(e)
 	case *plan.Call:
 		return valueOfCall(e)
+	case *plan.DomainValue: // The statement fails unless the value satisfies the constraints.
+		return valueOf(e.Input)
+	case *plan.Extremum:
+		return valueOfExtremum(e)
 	case *plan.Case:
 		if unconverted := beforeKeyConversion(e); unconverted != nil {
 			return valueOf(unconverted)
@@ -121,9 +129,31 @@ func valueOfCall(e *plan.Call) valueFunc {
 	if !isHarmless || f.Routine != nil || f.Eval == nil || f.Kind != types.ScalarFunction {
 		return nil
 	}
-	operands := make([]valueFunc, len(e.Arguments))
-	for i, a := range e.Arguments {
-		operands[i] = valueOf(a)
+	return valueOfOperands(e.Arguments, func(c *types.Context, args []types.Datum) (types.Datum, bool) {
+		d, err := f.Call(withoutWarnings(c), args)
+		return d, err == nil
+	})
+}
+
+// valueOfExtremum handles GREATEST and LEAST, which bound the comparison of a column without a time zone with now().
+// See compareInKeyType.
+func valueOfExtremum(e *plan.Extremum) valueFunc {
+	return valueOfOperands(e.Arguments, func(_ *types.Context, args []types.Datum) (types.Datum, bool) {
+		result := types.DNull
+		for _, v := range args {
+			if !v.Null && (result.Null || (types.Compare(e.T, v, result) < 0) == e.Least) {
+				result = v
+			}
+		}
+		return result, true
+	})
+}
+
+// valueOfOperands returns the function that calls combine with the values of some expressions, or nil.
+func valueOfOperands(list []plan.Scalar, combine valueFunc) valueFunc {
+	operands := make([]valueFunc, len(list))
+	for i, s := range list {
+		operands[i] = valueOf(s)
 		if operands[i] == nil {
 			return nil
 		}
@@ -135,8 +165,7 @@ func valueOfCall(e *plan.Call) valueFunc {
 				return types.Datum{}, false
 			}
 		}
-		d, err := f.Call(withoutWarnings(c), args)
-		return d, err == nil
+		return combine(c, args)
 	}
 }
 
