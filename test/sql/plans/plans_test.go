@@ -70,7 +70,7 @@ func TestPlans(t *testing.T) {
 		c.checkGenerator()
 		return
 	}
-	for ; len(c.measured) < *wanted && !t.Failed(); seed++ {
+	for ; len(c.measured) < *wanted; seed++ {
 		c.round(seed, fullRows, 1, fullQueries)
 		t.Logf("seed %d: %d queries so far, %d with a ratio over %d", seed, len(c.measured),
 			c.measured.above(badRatio, (*measurement).ratio), badRatio)

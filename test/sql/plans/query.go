@@ -72,11 +72,13 @@ type builder struct {
 	sources    []source
 	parameters []parameter
 	subqueries int
+	// restricted has the columns with conditions. An application rarely writes two that could contradict each other.
+	restricted map[string]bool
 }
 
 // newQuery draws the query with a number. It does not depend on the other queries of its round.
 func newQuery(d *database, seed uint64, number int) *query {
-	b := &builder{Rand: rand.New(rand.NewPCG(seed, uint64(number))), database: d}
+	b := &builder{Rand: rand.New(rand.NewPCG(seed, uint64(number))), database: d, restricted: map[string]bool{}}
 	first := d.tables[oneOf(b.Rand, 1, 3, 3, 3, 4, 4)]
 	b.sources = []source{{first, first.name, func(row int) int { return row }}}
 	from := "FROM " + first.name + b.joins() + " WHERE " + b.conditions()
@@ -203,6 +205,7 @@ func (b *builder) conditions() string {
 	if percent(b.Rand, 35) {
 		references := first.with(reference)
 		tenant := references[slices.IndexFunc(references, isTenant)]
+		b.restricted[first.alias+".tenant_id"] = true
 		all = append(all, first.alias+".tenant_id = "+b.parameter(first, tenant, nil))
 	}
 	for n := oneOf(b.Rand, 1, 1, 2, 2, 3); len(all) < n; {
@@ -215,7 +218,10 @@ func (b *builder) conditions() string {
 		case kind < 18:
 			all = append(all, "("+b.condition(s)+" OR "+b.condition(s)+")")
 		case kind < 30 && len(s.predicates) > 0:
-			all = append(all, s.alias+"."+oneOf(b.Rand, s.predicates...))
+			predicate := s.alias + "." + oneOf(b.Rand, s.predicates...)
+			if name, _, _ := strings.Cut(predicate, " "); !b.restricted[name] {
+				b.restricted[name], all = true, append(all, predicate)
+			}
 		default:
 			all = append(all, b.condition(s))
 		}
@@ -223,10 +229,13 @@ func (b *builder) conditions() string {
 	return strings.Join(all, " AND ")
 }
 
-// condition returns a condition on one column.
+// condition returns a condition on one column, which has none yet if there is such a column.
 func (b *builder) condition(s source) string {
-	c := oneOf(b.Rand, s.with(identifier, creation, reference, category, quantity, deletion, address, document)...)
+	columns := s.with(identifier, creation, reference, category, quantity, deletion, address, document)
+	b.Shuffle(len(columns), func(i, j int) { columns[i], columns[j] = columns[j], columns[i] })
+	c := columns[max(0, slices.IndexFunc(columns, func(c *column) bool { return !b.restricted[s.alias+"."+c.name] }))]
 	name := s.alias + "." + c.name
+	b.restricted[name] = true
 	p := func(convert func(string) string) string { return b.parameter(s, c, convert) }
 	switch kind := b.IntN(10); {
 	case c.usage == deletion:

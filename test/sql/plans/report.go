@@ -140,7 +140,8 @@ const introduction = `# The quality of plans
 [A generator](../contributing.md#the-generator-of-plans) runs an application's queries on one node of Cairn and on
 PostgreSQL %s. The data is skewed and correlated, and up to 8%% of it is newer than the statistics. Most queries run
 with other constants first, and then five times with the same ones. Each ratio is the number of table rows and index
-entries that Cairn has read in the fifth execution, divided by PostgreSQL's.
+entries that Cairn has read in the fifth execution, divided by PostgreSQL's. PostgreSQL does not count the
+entries that a B-tree rejects by itself, so those are estimated from the pages that it has read.
 
 The page covers %d queries that read at least %d rows on either server, out of %d from the seeds %d to %d. The goal is
 that at most %g%% have a ratio over %d, and none one over %d. ` + "`make bench NAME=plans`" + ` regenerates this page.

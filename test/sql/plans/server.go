@@ -36,13 +36,17 @@ type server struct {
 	script io.Writer
 }
 
-// These queries return the table rows and index entries that have been read. In Cairn, the entries of a primary key's
-// index are the rows.
+// These queries return two counts of the table rows and index entries that have been read, of which the one that grows
+// more applies. In Cairn, the entries of a primary key's index are the rows. PostgreSQL does not count the entries that
+// a B-tree itself rejects, as it does when only a later column has a condition. Its second count estimates them from
+// the pages that were read beyond each descent.
 const (
 	cairnCounter = `SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) +
-		(SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)`
-	postgresCounter = `SELECT sum(pg_stat_get_tuples_returned(oid) + pg_stat_get_tuples_fetched(oid))
-		FROM pg_class WHERE oid = ANY ('%s')`
+		(SELECT sum(idx_tup_read) FROM pg_stat_user_indexes), 0`
+	postgresCounter = `SELECT pg_stat_get_tuples_returned(oid) + pg_stat_get_tuples_fetched(oid),
+		CASE WHEN relam = (SELECT oid FROM pg_am WHERE amname = 'btree') THEN
+			(pg_stat_get_blocks_fetched(oid) - 4 * pg_stat_get_numscans(oid)) * (reltuples / relpages)::int ELSE 0 END
+		FROM pg_class WHERE oid = ANY ('%s') ORDER BY oid`
 )
 
 func connect(t *testing.T, url string, isCairn bool, script io.Writer) *server {
@@ -118,20 +122,27 @@ func (s *server) install(d *database) {
 }
 
 // rowsRead returns the table rows and index entries that the server reads during a call.
-func (s *server) rowsRead(call func()) int64 {
-	counted := func() int64 {
-		if !s.isCairn {
-			s.rows("SELECT pg_stat_force_next_flush()")
-		}
-		n, err := strconv.ParseInt(s.rows("EXECUTE counter")[0], 10, 64)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		return n
-	}
-	before := counted()
+func (s *server) rowsRead(call func()) (sum int64) {
+	before := s.counters()
 	call()
-	return counted() - before
+	for i, after := range s.counters() {
+		sum += max(after[0]-before[i][0], after[1]-before[i][1])
+	}
+	return sum
+}
+
+func (s *server) counters() [][2]int64 {
+	if !s.isCairn {
+		s.rows("SELECT pg_stat_force_next_flush()")
+	}
+	rows := s.rows("EXECUTE counter")
+	counters := make([][2]int64, len(rows))
+	for i, row := range rows {
+		if _, err := fmt.Sscanf(row, "%d|%d", &counters[i][0], &counters[i][1]); err != nil {
+			s.t.Fatalf("counters %q: %v", row, err)
+		}
+	}
+	return counters
 }
 
 // outcome describes the measured executions of a query.
@@ -172,7 +183,8 @@ func (s *server) run(q *query) (o outcome) {
 	return o
 }
 
-// execute returns the rows of one execution, or false if it has exceeded statement_timeout.
+// execute returns the rows of one execution, or false if it has exceeded statement_timeout. An error of Cairn takes
+// the place of the rows, so that it is reported like a wrong result.
 func (s *server) execute(q *query, parameters []string) (rows []string, finished bool) {
 	var values [][]byte
 	var literals, quoted []string
@@ -197,6 +209,9 @@ func (s *server) execute(q *query, parameters []string) (rows []string, finished
 	}
 	if e, ok := errors.AsType[*pgconn.PgError](result.Err); ok && e.Code == "57014" {
 		return nil, false
+	}
+	if result.Err != nil && s.isCairn && !s.conn.IsClosed() {
+		return []string{result.Err.Error()}, true
 	}
 	if result.Err != nil {
 		s.t.Fatalf("%s: %v", q.with(parameters), result.Err)
