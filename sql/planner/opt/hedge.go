@@ -38,11 +38,19 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 	if !forced && cost <= 2*limit.Cost { // The bet would gain too little.
 		return limitOver(safe)
 	}
-	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: cost, Columns: g.Output()}
+	h := newHedge(g, limit, limitOver(safe), cost)
 	if forced {
 		h.Budget = 0
 	}
 	return costed(h, limit.Rows, limit.Cost, limit.Cost)
+}
+
+// newHedge combines two plans of a group. Either may lack a column that only a condition uses, because the predicate of
+// a partial index can make that condition unnecessary.
+func newHedge(g *group, input, fallback plan.Node, budget float64) *plan.Hedge {
+	first, second := plan.ColumnSetOf(input.Output()...), plan.ColumnSetOf(fallback.Output()...)
+	columns := slices.DeleteFunc(g.Output(), func(id plan.ColumnID) bool { return !first.Has(id) || !second.Has(id) })
+	return &plan.Hedge{Input: input, Fallback: fallback, Budget: budget, Columns: columns}
 }
 
 // entriesRead estimates how many entries the scan that drives a plan reads if it runs to its end.

@@ -213,6 +213,6 @@ func (o *optimizer) hintedHedge(g *group, limit *plan.Limit, limitOver func(plan
 	o.hints = nil
 	defer func() { o.hints = hints }()
 	safe := o.best(o.groupOf(g.node.(*plan.Limit).Input), allRowsAnyOrder)
-	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: safe.Estimated().Cost, Columns: g.Output()}
+	h := newHedge(g, limit, limitOver(safe), safe.Estimated().Cost)
 	return costed(h, limit.Rows, limit.Cost, limit.Cost)
 }

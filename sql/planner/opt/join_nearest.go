@@ -48,7 +48,8 @@ func (o *optimizer) joinNearestFirst(g *group, whole plan.Node, limitOver func(p
 	if !o.prefers(bet, whole) || !o.Apply(plan.HedgeLimit) {
 		return whole
 	}
-	h := &plan.Hedge{Input: bet, Fallback: whole, Budget: math.Inf(1), Required: limit.Count, Columns: g.Output()}
+	h := newHedge(g, bet, whole, math.Inf(1))
+	h.Required = limit.Count
 	return costed(h, bet.Rows, bet.Cost, bet.Cost)
 }
 
