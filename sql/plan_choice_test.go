@@ -271,3 +271,27 @@ func TestMisestimatedPlanLeadsToAnAnalysis(t *testing.T) {
 			"WHERE tablename = 'item' AND attname = 'kind'") == "true"
 	})
 }
+
+func TestConstantConditionsEndQueriesEarly(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE tenant (id bigint PRIMARY KEY, name text);
+		CREATE TABLE sale (id int PRIMARY KEY, tenant bigint, buyer int, note text); CREATE INDEX ON sale (buyer);
+		INSERT INTO tenant SELECT i, 't' || i FROM generate_series(0, 99) i;
+		INSERT INTO sale SELECT i, i % 2, i / 3, 'n' || i FROM generate_series(1, 9000) i; ANALYZE`)
+	for query, want := range map[string]string{
+		"SELECT count(*) FROM sale WHERE tenant = 1 AND tenant = 0":                               "0",
+		"SELECT count(*) FROM sale WHERE note = 'n1' AND note = 'n2'":                             "0",
+		"SELECT id FROM sale WHERE tenant = 1 AND tenant = 1 LIMIT 1":                             "1",
+		"SELECT DISTINCT ON (buyer) id FROM sale WHERE note > '' ORDER BY buyer, id DESC LIMIT 2": "2;5",
+		"SELECT DISTINCT ON (tenant) id FROM sale WHERE tenant = 1 ORDER BY tenant, id DESC":      "8999",
+		`SELECT s.id, name FROM sale s JOIN tenant t ON t.id = s.tenant WHERE s.tenant = 1
+			ORDER BY s.id DESC LIMIT 2`: "8999,t1;8997,t1",
+	} {
+		for range 3 { // The later executions have parameters in place of the literals.
+			var got string
+			if read := entriesRead(t, c, func() { got = sqltest.Rows(t, c, query) }); got != want || read > 1100 {
+				t.Errorf("%s returns %s after %d entries, want %s", query, got, read, want)
+			}
+		}
+	}
+}

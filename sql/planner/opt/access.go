@@ -469,7 +469,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
 		for _, ix := range o.indexesFor(scan, rest.Filter) {
-			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g)); n != nil {
+			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g), false); n != nil {
 				c.add(n)
 			}
 		}

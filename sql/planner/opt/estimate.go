@@ -539,6 +539,9 @@ func (o *optimizer) callSelectivity(x *plan.Call) float64 {
 	}
 	switch x.Function.Compares {
 	case types.Equal:
+		if plan.IsConstant(x) { // It keeps all rows or none, and the plan matters only in the first case.
+			return 1
+		}
 		selectivity := 1 / defaultDistinct
 		for _, a := range x.Arguments {
 			if id := o.tableColumn(a); id != 0 {

@@ -37,16 +37,18 @@ func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, lef
 		return
 	}
 	for _, ix := range o.indexesFor(scan, scan.Filter) {
-		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows); n != nil {
+		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows, len(c.order) > 0 && c.fraction < 1); n != nil {
 			c.add(n)
 		}
 	}
 }
 
 // lookupBy builds a lookup join from the input left into the index ix, and gives it the estimated row count rows. It
-// returns nil unless the conditions equate a leading key column of the index with a value from the left input.
+// returns nil unless the conditions equate a leading key column of the index with a value from the left input. If
+// forOrder is set, a constant unique key will do too, because no other join with that row keeps the left input's order.
 func (o *optimizer) lookupBy(
 	kind plan.JoinKind, left plan.Node, scan *plan.Scan, ix *catalog.Index, on []plan.Scalar, rows float64,
+	forOrder bool,
 ) plan.Node {
 	outer := plan.ColumnSetOf(left.Output()...)
 	conditions := append(slices.Clone(on), scan.Filter...)
@@ -81,10 +83,10 @@ func (o *optimizer) lookupBy(
 		joined = joined || plan.ColumnsOf(value).Intersects(outer)
 		j.Equal = append(j.Equal, value)
 	}
-	if !joined {
+	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
+	if !joined && !(forOrder && j.Unique) {
 		return nil
 	}
-	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
 	var rest []plan.Scalar
 	for i, c := range conditions {
 		if !used[i] {

@@ -279,14 +279,14 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 		penalty := o.penalty(plan.HashAggregates)
 		c.add(costed(&n, rows, penalty+e.Startup, penalty+e.Cost+e.Rows*aggregateCost))
 	}
-	if x.Ordered {
-		addOver(o.best(g.inputs[0], allRowsAnyOrder), true)
-		return
-	}
 	in := o.best(g.inputs[0], allRowsAnyOrder)
-	addOver(in, o.groupedTogether(in, x.On))
+	addOver(in, x.Ordered || o.groupedTogether(in, x.On))
 	if first := o.firstOfOnlyGroup(g.inputs[0], x.On); first != nil {
 		addOver(first, true)
+	}
+	if x.Ordered {
+		addOver(o.best(g.inputs[0], required{fraction: c.fraction}), true)
+		return
 	}
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
 		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)

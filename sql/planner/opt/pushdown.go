@@ -50,7 +50,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)
-			c.Filter = o.specializeScan(&c)
+			c.Filter = o.withEqualValues(o.specializeScan(&c))
 			return plan.WithFilter(&c, above)
 		}
 		return plan.WithFilter(x, above)
@@ -127,6 +127,49 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	}
 	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
 		conditions)
+}
+
+// withEqualValues adds $1 = $2 to conditions such as a = $1 and a = $2. The scan then reads nothing if that is false.
+func (o *optimizer) withEqualValues(conditions []plan.Scalar) []plan.Scalar {
+	const most = 32 // The search is quadratic.
+	var known []*plan.Equality
+	for _, c := range conditions[:min(len(conditions), most)] {
+		e := plan.ParseEquality(c)
+		if e == nil || e.Right != nil {
+			continue
+		}
+		at := slices.IndexFunc(known, func(first *plan.Equality) bool {
+			return plan.EqualScalars(first.Call.Arguments[0], e.Call.Arguments[0]) &&
+				plan.SameFunction(first.Call.Function, e.Call.Function)
+		})
+		if at < 0 {
+			known = append(known, e)
+		} else if same := o.equalValues(known[at].Call, e.Call); same != nil && !plan.IsTrue(same) {
+			if !slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.EqualScalars(c, same) }) {
+				conditions = append(slices.Clip(conditions), same)
+			}
+		}
+	}
+	return conditions
+}
+
+// equalValues returns the comparison of the right operands of two equalities with the same operator, or nil.
+func (o *optimizer) equalValues(first, second *plan.Call) plan.Scalar {
+	column, a, b := first.Arguments[0].Type(), first.Arguments[1], second.Arguments[1]
+	call := &plan.Call{Function: first.Function, Arguments: []plan.Scalar{a, b}, Operator: "="}
+	if column.OID != a.Type().OID {
+		if !plan.IsInteger(column) || !plan.IsInteger(a.Type()) {
+			return nil
+		}
+		var err error
+		if call, err = o.binder.Operator("=", a, b); err != nil {
+			return nil
+		}
+	}
+	if mayFail(call) || !o.Apply(plan.CloseEqualities) {
+		return nil
+	}
+	return o.binder.Fold(call)
 }
 
 // keepsGroups reports whether an expression has the same value for all rows that have equal values in some columns. For
