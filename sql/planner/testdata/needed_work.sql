@@ -202,8 +202,15 @@ SELECT id FROM big WHERE (k, v) > (SELECT k, v FROM big WHERE id = 2001) AND NOT
 --> id
 --> 2002
 SELECT EXISTS (SELECT DISTINCT v FROM big ORDER BY 1 FETCH FIRST 5 ROWS WITH TIES);
+--> exists
+--> t
 UPDATE answers a SET score = CASE WHEN r.tries > 0 THEN r.rate + r.share END FROM rates r WHERE r.id = a.id;
+--> UPDATE 3
 SELECT id, score FROM answers ORDER BY id;
+--> id | score
+--> 1 | 9
+--> 2 | NULL
+--> 3 | 6
 -- Pages.
 SELECT * FROM big WHERE v % 3 > 0 ORDER BY id DESC LIMIT 2 OFFSET 1100;
 --> id | k | v | note
