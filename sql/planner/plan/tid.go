@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
@@ -66,18 +65,20 @@ func KeysOfTIDs(s rowenc.TIDSegment, t *types.T, low, high Scalar) (first, last 
 }
 
 // TIDWithin returns one condition for several comparisons of tid, a result of TIDOf, with bounds. Each comparison must
-// be <, <=, > or >=. The condition computes the ctid only once.
+// be <, <=, > or >=. The condition is cheaper, because it need not build the ctid.
 func TIDWithin(tid *Call, comparisons []types.Comparison, bounds []Scalar) Scalar {
 	ts := tid.Function.Overload.Args
 	eval := func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
-		own, err := rowenc.TID(ts, arguments[:len(ts)])
 		for i, name := range comparisons {
-			order := strings.Compare(own.S, arguments[len(ts)+i].S)
+			order, err := rowenc.CompareTID(ts, arguments[:len(ts)], arguments[len(ts)+i])
+			if err != nil {
+				return types.DNull, err
+			}
 			if (order < 0 && name[0] == '>') || (order > 0 && name[0] == '<') || (order == 0 && len(name) == 1) {
-				return types.Bool(false), err
+				return types.Bool(false), nil
 			}
 		}
-		return types.Bool(true), err
+		return types.Bool(true), nil
 	}
 	return strictCall("ctid_within", types.Boolean, slices.Concat(tid.Arguments, bounds), eval)
 }

@@ -24,8 +24,8 @@ const (
 
 // TID returns the ctid of the row whose primary key has the given types and values, none of which is NULL.
 func TID(ts []*types.T, key []types.Datum) (_ types.Datum, err error) {
-	if k := key[0].I; isIntegerKey(ts) && -integerSlots/2 < k && k <= integerSlots/2 {
-		return slotTID((k - 1) & (integerSlots - 1)), nil
+	if slot, ok := integerSlot(ts, key); ok {
+		return slotTID(slot), nil
 	}
 	var scratch [48]byte
 	b := append(scratch[:0], 1)
@@ -50,9 +50,16 @@ func isIntegerKey(ts []*types.T) bool { return len(ts) == 1 && ts[0].Family == t
 
 func isString(t *types.T) bool { return t.Family == types.BytesFamily && t.Category == 'S' }
 
-func slotTID(slot int64) types.Datum {
-	return types.NarrowTID(slot/slotsPerBlock<<16 | (slot%slotsPerBlock + 1))
+// integerSlot returns the slot of a key that is one integer within ±2^45, and false for any other key.
+func integerSlot(ts []*types.T, key []types.Datum) (int64, bool) {
+	k := key[0].I
+	return (k - 1) & (integerSlots - 1), isIntegerKey(ts) && -integerSlots/2 < k && k <= integerSlots/2
 }
+
+func slotTID(slot int64) types.Datum { return types.NarrowTID(slotNumber(slot)) }
+
+// slotNumber returns the argument of types.NarrowTID for a slot.
+func slotNumber(slot int64) int64 { return slot/slotsPerBlock<<16 | (slot%slotsPerBlock + 1) }
 
 // TID returns the ctid of a row of the table whose primary index has the layout l.
 func (l *Layout) TID(row []types.Datum) (types.Datum, error) {

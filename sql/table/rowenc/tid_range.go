@@ -1,6 +1,7 @@
 package rowenc
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -63,6 +64,16 @@ func (s TIDSegment) firstWith(holds func(key int64) bool) int64 {
 		}
 	}
 	return first
+}
+
+// CompareTID compares the ctid of a primary key with a tid. For most integer keys it allocates nothing.
+func CompareTID(ts []*types.T, key []types.Datum, tid types.Datum) (int, error) {
+	narrow, wide := tid.TID()
+	if slot, ok := integerSlot(ts, key); ok && wide == "" {
+		return cmp.Compare(slotNumber(slot), narrow), nil
+	}
+	own, err := TID(ts, key)
+	return cmp.Compare(own.S, tid.S), err
 }
 
 // MayHaveTIDs reports whether a primary key with the given types may have a ctid between low and high, inclusively.
