@@ -74,7 +74,9 @@ func (o *optimizer) postponeIn(n plan.Node, use columnUse) postponed {
 	case *plan.Project:
 		return o.postponeInProject(x, use)
 	case *plan.Filter:
-		return o.postponeInFilter(x, use)
+		if !slices.ContainsFunc(x.Conditions, isRowSecurityCheck) { // A new row is computed before it is checked.
+			return o.postponeInFilter(x, use)
+		}
 	case *plan.Join:
 		return o.postponeInJoin(x, use)
 	case *plan.Aggregate:

@@ -28,7 +28,8 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	case *plan.JoinGroup:
 		return o.pushGroup(x, conditions)
 	case *plan.Filter:
-		if !o.Apply(plan.PushConditions) {
+		// Below a join, a check of row-level security would fail for rows that the statement does not write.
+		if slices.ContainsFunc(x.Conditions, isRowSecurityCheck) || !o.Apply(plan.PushConditions) {
 			return plan.WithFilter(plan.WithFilter(o.push(x.Input, nil), x.Conditions), conditions)
 		}
 		return o.push(x.Input, append(slices.Clone(x.Conditions), conditions...))

@@ -49,10 +49,7 @@ func (e *exposure) add(n plan.Node, final bool) {
 			return
 		}
 	case *plan.Filter:
-		final = final && !slices.ContainsFunc(x.Conditions, func(c plan.Scalar) bool {
-			call, ok := c.(*plan.Call)
-			return !ok || call.Function.Meaning != types.RowSecurityCheck
-		})
+		final = final && !slices.ContainsFunc(x.Conditions, func(c plan.Scalar) bool { return !isRowSecurityCheck(c) })
 	case *plan.Project, *plan.Sort, *plan.Aggregate, *plan.Window, *plan.DistinctRows, *plan.LockRows, *plan.Insert,
 		*plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
 	default:
@@ -67,6 +64,11 @@ func (e *exposure) add(n plan.Node, final bool) {
 	for _, input := range n.Inputs() {
 		e.add(input, final)
 	}
+}
+
+func isRowSecurityCheck(c plan.Scalar) bool {
+	call, ok := c.(*plan.Call)
+	return ok && call.Function.Meaning == types.RowSecurityCheck
 }
 
 func (e *exposure) addSubqueries(s plan.Scalar) {

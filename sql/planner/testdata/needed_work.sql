@@ -245,3 +245,24 @@ SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id DESC) AS r FROM big) x
 --> 2001
 SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id DESC) AS r FROM big) x WHERE r < -1;
 --> id
+-- A policy checks only the rows that a join lets through.
+CREATE ROLE needed_work_writer;
+--> CREATE ROLE
+GRANT ALL ON answers, small TO needed_work_writer;
+--> GRANT
+CREATE POLICY low ON answers USING (tries IS NULL OR id < 10);
+--> CREATE POLICY
+ALTER TABLE answers ENABLE ROW LEVEL SECURITY;
+--> ALTER TABLE
+SET ROLE needed_work_writer;
+--> SET
+UPDATE answers SET id = id + 100 FROM small WHERE n = id + 5000;
+--> UPDATE 0
+UPDATE answers SET id = id + 100 FROM small WHERE n = id;
+--> ERROR 42501: new row violates row-level security policy for table "answers"
+RESET ROLE;
+--> RESET
+DROP OWNED BY needed_work_writer;
+--> DROP OWNED
+DROP ROLE needed_work_writer;
+--> DROP ROLE
