@@ -202,8 +202,15 @@ SELECT id FROM big WHERE (k, v) > (SELECT k, v FROM big WHERE id = 2001) AND NOT
 --> id
 --> 2002
 SELECT EXISTS (SELECT DISTINCT v FROM big ORDER BY 1 FETCH FIRST 5 ROWS WITH TIES);
+--> exists
+--> t
 UPDATE answers a SET score = CASE WHEN r.tries > 0 THEN r.rate + r.share END FROM rates r WHERE r.id = a.id;
+--> UPDATE 3
 SELECT id, score FROM answers ORDER BY id;
+--> id | score
+--> 1 | 9
+--> 2 | NULL
+--> 3 | 6
 -- Pages.
 SELECT * FROM big WHERE v % 3 > 0 ORDER BY id DESC LIMIT 2 OFFSET 1100;
 --> id | k | v | note
@@ -238,3 +245,24 @@ SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id DESC) AS r FROM big) x
 --> 2001
 SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id DESC) AS r FROM big) x WHERE r < -1;
 --> id
+-- A policy checks only the rows that a join lets through.
+CREATE ROLE needed_work_writer;
+--> CREATE ROLE
+GRANT ALL ON answers, small TO needed_work_writer;
+--> GRANT
+CREATE POLICY low ON answers USING (tries IS NULL OR id < 10);
+--> CREATE POLICY
+ALTER TABLE answers ENABLE ROW LEVEL SECURITY;
+--> ALTER TABLE
+SET ROLE needed_work_writer;
+--> SET
+UPDATE answers SET id = id + 100 FROM small WHERE n = id + 5000;
+--> UPDATE 0
+UPDATE answers SET id = id + 100 FROM small WHERE n = id;
+--> ERROR 42501: new row violates row-level security policy for table "answers"
+RESET ROLE;
+--> RESET
+DROP OWNED BY needed_work_writer;
+--> DROP OWNED
+DROP ROLE needed_work_writer;
+--> DROP ROLE
