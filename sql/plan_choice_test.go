@@ -240,8 +240,9 @@ func TestCorrectionIsShownAndYieldsToAPin(t *testing.T) {
 	sqltest.Script(t, c, `
 		SELECT calls, misestimated, corrects = lag(planid) OVER (ORDER BY first_executed) `+history+` -> (1,1,NULL;3,0,t)
 		SELECT count(cairn.pin_plan(queryid, planid)) `+history+` AND misestimated > 0 -> (1)`)
-	for range 4 {
-		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) }); read < 3000 {
+	for i := range 8 {
+		text := query + []string{"", "; -- trace"}[i/4]
+		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, text) }); read < 3000 {
 			t.Fatalf("the pinned plan was replaced by one that reads %d entries", read)
 		}
 	}

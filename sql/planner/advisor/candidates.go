@@ -55,7 +55,7 @@ func candidatesOf(p *plan.Plan) (list []candidate) {
 		add := func(columns ...keyColumn) {
 			key := u.keyOf(columns)
 			same := func(c candidate) bool { return c.table.ID == u.table.ID && slices.Equal(c.key, key) }
-			if len(key) > 0 && !slices.ContainsFunc(list, same) {
+			if len(key) > 0 && !slices.ContainsFunc(list, same) && !u.hasIndex(key) {
 				list = append(list, candidate{u, key})
 			}
 		}
@@ -66,6 +66,18 @@ func candidatesOf(p *plan.Plan) (list []candidate) {
 		add(u.order...)
 	}
 	return list
+}
+
+// hasIndex reports whether the table already has an index with these key columns. Such a candidate could seem better
+// only because an execution has shown the real index to be worse than estimated.
+func (u *use) hasIndex(key []keyColumn) bool {
+	return slices.ContainsFunc(plan.ReadableIndexes(u.table), func(ix *catalog.Index) bool {
+		return slices.EqualFunc(ix.Columns, key, func(have catalog.IndexColumn, want keyColumn) bool {
+			isSameOrder := have.Descending == want.descending && have.NullsFirst == want.nullsFirst
+			isReversed := len(key) == 1 && have.Descending != want.descending && have.NullsFirst != want.nullsFirst
+			return have.Column == want.column && (isSameOrder || isReversed) && !u.table.LosesOrder(have)
+		})
+	})
 }
 
 // keyOf returns the indexable columns among the equalities and more, without repetitions.

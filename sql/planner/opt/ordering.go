@@ -15,11 +15,12 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 			break
 		}
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
-		return o.indexOrder(x, x.Index, x.Reverse), pathConstants(x, p)
+		return o.indexOrder(x, x.Index, x.Reverse), plan.WithConstantColumns(pathConstants(x, p), x.Filter)
 	case *plan.Append:
 		return x.Order, plan.WithConstantColumns(plan.ColumnSet{}, x.Filter)
 	case *plan.IndexJoin:
-		return o.provided(x.Input)
+		keys, constants := o.provided(x.Input)
+		return keys, plan.WithConstantColumns(constants, x.Filter)
 	case *plan.LookupJoin:
 		return o.provided(x.Input)
 	case *plan.Join:

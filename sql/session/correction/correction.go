@@ -5,7 +5,8 @@
 //	                                            └─→ the plan that has read least stays
 //
 // A plan may be bad for only a few values of the parameters, and its replacement far worse for the others. So a
-// correction first applies only to the values that have shown the need for it.
+// correction first applies only to the values that have shown the need for it. One that applies to all values stays
+// under observation, and is withdrawn for good at the first sign that it harms some of them.
 package correction
 
 import (
@@ -24,11 +25,14 @@ const (
 	// maxTrials is the number of sets of values whose trials are remembered.
 	maxTrials = 8
 	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
-	// minBadRatio times as many as it has suited since the first.
+	// minBadRatio times as many executions as went well.
 	minBadValues, minBadRatio = 3, 3
+	// An execution of a correction for all values is expensive if it reads expensivePairs. Whenever such executions
+	// have read probeFactor times as much as the original plan did, that runs once more for comparison.
+	expensivePairs, probeFactor = 1000, 16
 )
 
-// Corrector holds the trials for one plan of one statement. The zero value has none. It is safe for concurrent use.
+// Corrector holds the trials for one plan of one statement. It is safe for concurrent use.
 type Corrector struct {
 	mu sync.Mutex // guards the fields below
 	// good counts the executions of the original plan that went as estimated, and bad the trials that others began.
@@ -36,7 +40,13 @@ type Corrector struct {
 	// trials are those for particular values, latest first. general is that for all other values, or nil.
 	trials  []*trial
 	general *trial
+	// originalPairs is what the execution that began general has read. spent is what the expensive executions of
+	// general have read since the original plan last ran.
+	originalPairs, spent int64
 }
+
+// New returns the Corrector for a plan that has so far gone as estimated in good executions.
+func New(good int) *Corrector { return &Corrector{good: good} }
 
 // trial is a search for a better plan. Nil findings stand for the original plan.
 type trial struct {
@@ -67,7 +77,7 @@ func (c *Corrector) Findings(values uint64) *plan.Findings {
 	if t := c.ownTrial(values); t != nil {
 		return t.current
 	}
-	if c.general != nil {
+	if c.general != nil && c.spent < probeFactor*c.originalPairs {
 		return c.general.current
 	}
 	return nil
@@ -89,12 +99,33 @@ func (c *Corrector) Report(e Execution) {
 	case e.Used != nil && own != nil:
 		own.judge(e)
 	case e.Used != nil && c.general != nil:
-		c.general.judge(e)
+		c.judgeGeneral(e)
 	case e.Used != nil || own != nil:
 	case e.Found != nil:
 		c.begin(e)
 	case !e.Failed:
 		c.good++
+		c.withdrawGeneral()
+	}
+}
+
+// judgeGeneral records an execution of a correction for all values.
+func (c *Corrector) judgeGeneral(e Execution) {
+	t := c.general
+	if e.Pairs >= expensivePairs {
+		c.spent += e.Pairs
+	}
+	isHarmful := e.Pairs >= expensivePairs && (e.Found != nil || e.Pairs > c.originalPairs)
+	if t.settled && e.Used == t.current && isHarmful {
+		c.withdrawGeneral()
+	}
+	t.judge(e)
+}
+
+// withdrawGeneral ends the correction for all values, if there is one.
+func (c *Corrector) withdrawGeneral() {
+	if c.general != nil {
+		c.general.current, c.general.settled = nil, true
 	}
 }
 
@@ -105,9 +136,9 @@ func (c *Corrector) begin(e Execution) {
 		t.bestPairs = math.MaxInt64
 	}
 	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
-	c.bad++
+	c.bad, c.spent = c.bad+1, 0
 	if c.general == nil && c.bad >= minBadValues && c.bad >= minBadRatio*c.good {
-		c.general = new(t)
+		c.general, c.originalPairs = new(t), e.Pairs
 	}
 }
 

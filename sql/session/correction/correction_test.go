@@ -17,12 +17,14 @@ import (
 //
 //	VALUES PAIRS [misestimated] [failed]
 //
-// The output names the plan that each execution has used. A corrected one is named after the executions that have
-// contributed to its findings.
+// The argument good=N gives the number of earlier executions that went well. The output names the plan that each
+// execution has used. A corrected one is named after the executions that have contributed to its findings.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			var c correction.Corrector
+			var good int
+			d.MaybeScanArgs(t, "good", &good)
+			c := correction.New(good)
 			var out strings.Builder
 			for i, line := range strings.Split(d.Input, "\n") {
 				words := strings.Fields(line)

@@ -67,6 +67,8 @@ type Cached struct {
 	// last search for it.
 	corrector      atomic.Pointer[corrector]
 	correctorsSeen atomic.Uint64
+	// goodRuns counts the executions that went as estimated.
+	goodRuns atomic.Int32
 	// statisticsEpoch is the latest Manager.StatisticsEpoch at which the statistics of tables were known to be
 	// unchanged.
 	statisticsEpoch atomic.Uint64

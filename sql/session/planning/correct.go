@@ -25,7 +25,7 @@ type correctorKey struct {
 
 // corrector belongs to the plan with the ID original. created is a timestamptz.
 type corrector struct {
-	correction.Corrector
+	*correction.Corrector
 	original, created int64
 }
 
@@ -34,6 +34,8 @@ const (
 	correctorLifetime = time.Hour
 	// correctorBytes estimates the size of a corrector with its findings.
 	correctorBytes = 4 << 10
+	// maxGoodRuns limits Cached.goodRuns, so that the sessions that share a busy plan soon stop writing to it.
+	maxGoodRuns = 100
 )
 
 func keyOfCorrector(c *Cached, source *Source) correctorKey {
@@ -102,6 +104,9 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	if opt.IsMisestimated(c.Plan, pairs) && source.Statement.Text != "" {
 		found, unexpected = opt.FindingsOf(c.Plan, q.Observed())
 	}
+	if found == nil && c.goodRuns.Load() < maxGoodRuns {
+		c.goodRuns.Add(1)
+	}
 	if owner == nil && found != nil {
 		owner = pl.addCorrector(c, source)
 		pl.Vacuum.Suspect(unexpected)
@@ -120,7 +125,7 @@ func (pl *Planner) addCorrector(c *Cached, source *Source) *corrector {
 	if known := pl.correctorOf(c, source); known != nil {
 		return known
 	}
-	added := &corrector{original: c.Plan.PlanID, created: pl.Types.StatementTime}
+	added := &corrector{correction.New(int(c.goodRuns.Load())), c.Plan.PlanID, pl.Types.StatementTime}
 	pl.Cache.correctors.Put(keyOfCorrector(c, source), added, correctorBytes)
 	pl.Cache.correctorsCreated.Add(1)
 	return added

@@ -52,6 +52,8 @@ type statementEntry struct {
 	// parameterized maps each auto-parameterized constant in the tree to its index in sources.
 	parameterized map[*parser.Constant]int
 	sources       []literalSource
+	// before and after are the numbers of bytes around the only statement, if it is auto-parameterized.
+	before, after int
 }
 
 // literalSource identifies a literal of a query string. negative is set if the parser folded a minus sign into the
@@ -120,6 +122,10 @@ func (e *statementEntry) classifyLiterals(text string, l *postgres.Literals) {
 	// A query string with several statements is not auto-parameterized, because the error positions in its later
 	// statements depend on the lengths of the earlier literals.
 	if len(e.list) == 1 {
+		own := e.list[0].Text
+		if at := strings.LastIndex(text, own); at >= 0 {
+			e.before, e.after = at, len(text)-at-len(own)
+		}
 		for _, k := range bind.ParameterizableConstants(e.list[0].AST) {
 			index, negative := l.Find(text, k)
 			if index < 0 || isOpen[index] {
@@ -198,7 +204,7 @@ func mayKeepComments(s parser.Statement) bool {
 func (p *Prepared) setText(text string, masked bool) {
 	switch {
 	case p.template != nil: // Its offsets are those of an earlier query, and it is the only statement.
-		p.Statement.Text = strings.Trim(text, "; \t\r\n")
+		p.Statement.Text = text[p.template.before : len(text)-p.template.after]
 	case masked:
 		p.Text, p.Statement.Text = text, text[p.Statement.Offset:][:len(p.Statement.Text)]
 	}
