@@ -238,7 +238,7 @@ func TestCorrectionIsShownAndYieldsToAPin(t *testing.T) {
 	}
 	const history = "FROM cairn.plan_history WHERE query LIKE 'SELECT count(note)%'"
 	sqltest.Script(t, c, `
-		SELECT calls, misestimated, corrects = lag(planid) OVER (ORDER BY first_executed) `+history+` -> (1,1,NULL;3,0,t)
+		SELECT calls, misestimated, corrects = lag(planid) OVER (ORDER BY calls) `+history+` -> (1,1,NULL;3,0,t)
 		SELECT count(cairn.pin_plan(queryid, planid)) `+history+` AND misestimated > 0 -> (1)`)
 	for i := range 8 {
 		text := query + []string{"", "; -- trace"}[i/4]

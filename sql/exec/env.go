@@ -227,8 +227,8 @@ type runtime struct {
 	skipDomainChecks bool
 	// interrupted is set once a cancellation has made a comparison or a hash arbitrary. See compare.
 	interrupted atomic.Bool
-	// pairsRead counts the rows and index entries that the fetchers have read in this execution.
-	pairsRead atomic.Int64
+	// work is Query.Work.
+	work atomic.Int64
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.
 	expected int
 

@@ -111,7 +111,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.view = env.Txn.View()
 	}
 	rt.execution++
-	rt.pairsRead.Store(0)
+	rt.work.Store(0)
 	rt.interrupted.Store(false)
 	rt.outerVersion++
 	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil
@@ -377,9 +377,9 @@ func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
 // Failed reports whether the execution has ended in an error.
 func (q *Query) Failed() bool { return q.failed }
 
-// PairsRead returns the number of rows and index entries that the execution has read so far, except in the stages of a
-// distributed query.
-func (q *Query) PairsRead() int64 { return q.prepared.rt.pairsRead.Load() }
+// Work returns the cost of the execution's reads so far, in the optimizer's unit, which is one row of a scan. It omits
+// the stages of a distributed query.
+func (q *Query) Work() int64 { return q.prepared.rt.work.Load() }
 
 // Observed returns what the nodes that have run have done so far, in no particular order. The query must be open.
 func (q *Query) Observed() (list []plan.Observed) {

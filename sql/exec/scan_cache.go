@@ -488,7 +488,8 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached adds entries to the statistics.
 func (f *fetcher) countCached(r segmentRange) {
-	f.countPairs(int64(r.end - r.first))
+	const speedup = 8 // They are already decoded.
+	f.countPairs(int64(r.end-r.first), int64(r.end-r.first)/speedup)
 	if f.rt.env.Statistics {
 		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}

@@ -435,7 +435,7 @@ func (f *fetcher) count(responses []kvpb.Response) {
 			fragmentBytes += r.Int - int64(len(r.FragmentResult))
 		}
 	}
-	f.countPairs(pairs)
+	f.countPairs(pairs, pairs+lookupPairs*int64(len(responses)))
 	if f.rt.env.Statistics {
 		to := f.stats()
 		to.bytes.Add(f.bytesOf(responses) + fragmentBytes)
@@ -443,10 +443,10 @@ func (f *fetcher) count(responses []kvpb.Response) {
 	}
 }
 
-// countPairs counts rows or index entries that the fetcher has read.
-func (f *fetcher) countPairs(pairs int64) {
+// countPairs counts rows or index entries that the fetcher has read, and their share of Query.Work.
+func (f *fetcher) countPairs(pairs, work int64) {
 	f.stats().pairs.Add(pairs)
-	f.rt.pairsRead.Add(pairs)
+	f.rt.work.Add(work)
 	f.uncounted += pairs
 }
 

@@ -291,9 +291,9 @@ func (o *optimizer) addScans(c *candidates, g *group, scan *plan.Scan) {
 	o.addHintedScans(c, g, scan, constraints)
 }
 
-// pathConstants returns the columns that have the same value in all spans of a path.
+// pathConstants returns the columns that have the same value in all rows of a scan through a path.
 func pathConstants(scan *plan.Scan, p *path) plan.ColumnSet {
-	var set plan.ColumnSet
+	set := plan.WithConstantColumns(plan.ColumnSet{}, scan.Filter)
 	for i := range p.equal {
 		if id := plan.FindColumn(scan.Columns, p.index.Columns[i].Column); id != 0 {
 			set.Add(id)

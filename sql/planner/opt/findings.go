@@ -15,7 +15,8 @@ import (
 // whole estimated cost would allow.
 const minMisestimatedPairs, misestimatedFactor = 1000, 4
 
-// IsMisestimated reports whether an execution of p that has read so many pairs did far more work than estimated.
+// IsMisestimated reports whether an execution of p that has read so many pairs did far more work than estimated. Given
+// exec.Query.Work instead, it tells whether FindingsOf is worth calling.
 func IsMisestimated(p *plan.Plan, pairs int64) bool {
 	return pairs >= minMisestimatedPairs && float64(pairs) > misestimatedFactor*p.Root.Estimated().Cost
 }
@@ -24,15 +25,18 @@ func IsMisestimated(p *plan.Plan, pairs int64) bool {
 // its rows that could account for a finding. Both are nil if the nodes of the plan are not to blame, as when a foreign
 // key has done the reading.
 func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpected map[catalog.ID]int64) {
-	var total int64
+	var total, allowed int64
 	fetched := map[plan.Node]int64{} // by the input of an IndexJoin
 	for _, n := range nodes {
 		total += n.Pairs
-		if fetch, ok := n.Node.(*plan.IndexJoin); ok {
-			fetched[fetch.Input] = n.Pairs
+		switch x := n.Node.(type) {
+		case *plan.IndexJoin:
+			fetched[x.Input] = n.Pairs
+		case *plan.Hedge: // Using the fallback is a part of the plan.
+			allowed += int64(misestimatedFactor * min(x.Budget+x.Fallback.Estimated().Cost, math.MaxInt32))
 		}
 	}
-	if !IsMisestimated(p, total) {
+	if !IsMisestimated(p, total-allowed) {
 		return nil, nil
 	}
 	f := &plan.Findings{Rows: map[plan.RelationSet]float64{}, Costs: map[plan.AccessKey]float64{}}

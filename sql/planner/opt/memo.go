@@ -181,8 +181,11 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 			}
 		}
 	}
-	if s.Presorted > 0 {
-		runs := math.Max(1, o.distinctAmong(plan.KeyColumns(order[:s.Presorted]), n, in.Rows))
+	varying := slices.DeleteFunc(plan.KeyColumns(order[:s.Presorted]), constants.Has)
+	if len(varying) == 0 { // All rows would be in one run.
+		s.Presorted = 0
+	} else {
+		runs := math.Max(1, o.distinctAmong(varying, n, in.Rows))
 		run := sortCost(in.Rows / runs)
 		return costed(s, in.Rows, penalty+in.Startup+(in.Cost-in.Startup)/runs+run,
 			penalty+in.Cost+runs*run+in.Rows*0.1)

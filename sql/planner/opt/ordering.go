@@ -15,7 +15,7 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 			break
 		}
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
-		return o.indexOrder(x, x.Index, x.Reverse), plan.WithConstantColumns(pathConstants(x, p), x.Filter)
+		return o.indexOrder(x, x.Index, x.Reverse), pathConstants(x, p)
 	case *plan.Append:
 		return x.Order, plan.WithConstantColumns(plan.ColumnSet{}, x.Filter)
 	case *plan.IndexJoin:

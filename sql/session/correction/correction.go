@@ -27,9 +27,9 @@ const (
 	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
 	// minBadRatio times as many executions as went well.
 	minBadValues, minBadRatio = 3, 3
-	// An execution of a correction for all values is expensive if it reads expensivePairs. Whenever such executions
+	// An execution of a correction for all values is expensive if it reads expensiveWork. Whenever such executions
 	// have read probeFactor times as much as the original plan did, that runs once more for comparison.
-	expensivePairs, probeFactor = 1000, 16
+	expensiveWork, probeFactor = 1000, 16
 )
 
 // Corrector holds the trials for one plan of one statement. It is safe for concurrent use.
@@ -40,9 +40,9 @@ type Corrector struct {
 	// trials are those for particular values, latest first. general is that for all other values, or nil.
 	trials  []*trial
 	general *trial
-	// originalPairs is what the execution that began general has read. spent is what the expensive executions of
+	// originalWork is what the execution that began general has read. spent is what the expensive executions of
 	// general have read since the original plan last ran.
-	originalPairs, spent int64
+	originalWork, spent int64
 }
 
 // New returns the Corrector for a plan that has so far gone as estimated in good executions.
@@ -51,9 +51,9 @@ func New(good int) *Corrector { return &Corrector{good: good} }
 // trial is a search for a better plan. Nil findings stand for the original plan.
 type trial struct {
 	values uint64
-	// current runs next. best has read the fewest pairs, bestPairs.
+	// current runs next. best has read least, namely bestWork.
 	current, best *plan.Findings
-	bestPairs     int64
+	bestWork      int64
 	attempts      int
 	settled       bool
 }
@@ -64,9 +64,9 @@ type Execution struct {
 	Values uint64
 	// Used is what Findings returned for it. Found is nil unless it was misestimated.
 	Used, Found *plan.Findings
-	// Pairs is the number of rows and index entries that it has read. Failed is set if it ended in an error, such as a
-	// timeout, and might otherwise have read any number.
-	Pairs  int64
+	// Work is the cost of its reads, in rows of a scan. Failed is set if it ended in an error, such as a timeout, and
+	// might otherwise have read any amount.
+	Work   int64
 	Failed bool
 }
 
@@ -77,7 +77,7 @@ func (c *Corrector) Findings(values uint64) *plan.Findings {
 	if t := c.ownTrial(values); t != nil {
 		return t.current
 	}
-	if c.general != nil && c.spent < probeFactor*c.originalPairs {
+	if c.general != nil && c.spent < probeFactor*c.originalWork {
 		return c.general.current
 	}
 	return nil
@@ -112,10 +112,10 @@ func (c *Corrector) Report(e Execution) {
 // judgeGeneral records an execution of a correction for all values.
 func (c *Corrector) judgeGeneral(e Execution) {
 	t := c.general
-	if e.Pairs >= expensivePairs {
-		c.spent += e.Pairs
+	if e.Work >= expensiveWork {
+		c.spent += e.Work
 	}
-	isHarmful := e.Pairs >= expensivePairs && (e.Found != nil || e.Pairs > c.originalPairs)
+	isHarmful := e.Work >= expensiveWork && (e.Found != nil || e.Work > c.originalWork)
 	if t.settled && e.Used == t.current && isHarmful {
 		c.withdrawGeneral()
 	}
@@ -131,14 +131,14 @@ func (c *Corrector) withdrawGeneral() {
 
 // begin starts a trial after a misestimated execution of the original plan.
 func (c *Corrector) begin(e Execution) {
-	t := trial{values: e.Values, current: e.Found, bestPairs: e.Pairs}
+	t := trial{values: e.Values, current: e.Found, bestWork: e.Work}
 	if e.Failed {
-		t.bestPairs = math.MaxInt64
+		t.bestWork = math.MaxInt64
 	}
 	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
 	c.bad, c.spent = c.bad+1, 0
 	if c.general == nil && c.bad >= minBadValues && c.bad >= minBadRatio*c.good {
-		c.general, c.originalPairs = new(t), e.Pairs
+		c.general, c.originalWork = new(t), e.Work
 	}
 }
 
@@ -147,8 +147,8 @@ func (t *trial) judge(e Execution) {
 	if t.settled || e.Used != t.current {
 		return
 	}
-	if !e.Failed && e.Pairs <= t.bestPairs/minGain {
-		t.best, t.bestPairs = e.Used, e.Pairs
+	if !e.Failed && e.Work <= t.bestWork/minGain {
+		t.best, t.bestWork = e.Used, e.Work
 	}
 	t.attempts++
 	switch {

@@ -15,7 +15,7 @@ import (
 
 // TestScripts runs the scripts in testdata. Each command has a Corrector of its own, and a line for each execution:
 //
-//	VALUES PAIRS [misestimated] [failed]
+//	VALUES WORK [misestimated] [failed]
 //
 // The argument good=N gives the number of earlier executions that went well. The output names the plan that each
 // execution has used. A corrected one is named after the executions that have contributed to its findings.
@@ -28,13 +28,13 @@ func TestScripts(t *testing.T) {
 			var out strings.Builder
 			for i, line := range strings.Split(d.Input, "\n") {
 				words := strings.Fields(line)
-				pairs, err := strconv.ParseInt(words[1], 10, 64)
+				work, err := strconv.ParseInt(words[1], 10, 64)
 				if err != nil {
 					t.Fatal(err)
 				}
 				values := uint64(words[0][0])
 				e := correction.Execution{
-					Values: values, Used: c.Findings(values), Pairs: pairs, Failed: slices.Contains(words, "failed"),
+					Values: values, Used: c.Findings(values), Work: work, Failed: slices.Contains(words, "failed"),
 				}
 				if slices.Contains(words, "misestimated") {
 					e.Found = &plan.Findings{Rows: map[plan.RelationSet]float64{plan.RelationSet(i + 1): 1}}

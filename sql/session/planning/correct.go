@@ -98,10 +98,10 @@ var valueSeed = maphash.MakeSeed()
 // Review learns from an execution of c, before q is closed. If that has read far more than estimated, Review returns
 // true, asks for new statistics, and lets later executions try another plan.
 func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *exec.Query) (misestimated bool) {
-	owner, pairs := c.corrector.Load(), q.PairsRead()
+	owner, work := c.corrector.Load(), q.Work()
 	var found *plan.Findings
 	var unexpected map[catalog.ID]int64
-	if opt.IsMisestimated(c.Plan, pairs) && source.Statement.Text != "" {
+	if opt.IsMisestimated(c.Plan, work) && source.Statement.Text != "" {
 		found, unexpected = opt.FindingsOf(c.Plan, q.Observed())
 	}
 	if found == nil && c.goodRuns.Load() < maxGoodRuns {
@@ -113,7 +113,7 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	}
 	if owner != nil {
 		owner.Report(correction.Execution{
-			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Pairs: pairs,
+			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Work: work,
 			Failed: q.Failed(),
 		})
 	}
