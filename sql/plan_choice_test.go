@@ -273,6 +273,19 @@ func TestMisestimatedPlanLeadsToAnAnalysis(t *testing.T) {
 	})
 }
 
+func TestNestedNotInReadsItsQueryOnce(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int);
+		INSERT INTO t SELECT i, nullif(i % 50, 11) FROM generate_series(1, 200) i; ANALYZE t`)
+	read := entriesRead(t, c, func() {
+		sqltest.Script(t, c, "SELECT count(*) FROM t WHERE NOT EXISTS "+
+			"(SELECT FROM t x WHERE x.id = t.id AND x.a NOT IN (SELECT a FROM t WHERE a < 10)) -> (44)")
+	})
+	if read > 1000 {
+		t.Errorf("the query has read %d entries", read)
+	}
+}
+
 func TestConstantConditionsEndQueriesEarly(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE tenant (id bigint PRIMARY KEY, name text);

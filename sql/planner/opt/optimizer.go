@@ -98,6 +98,8 @@ type optimizer struct {
 	joinedColumns plan.ColumnSet
 	// normalized caches the normalized query of each subquery.
 	normalized map[*plan.Subquery]plan.Node
+	// inCorrelated is set while the query of a correlated subquery is being normalized.
+	inCorrelated bool
 	// planned caches the planned form of each subquery that remains a subplan.
 	planned map[*plan.Subquery]*plan.Subquery
 	// equals has the columns that any inner join of the statement equates. See equalAmong for those of one node.

@@ -68,7 +68,10 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 			j.On = append(plan.Conjuncts(inlinedComparison(sub), nil), j.On...)
 			return j, true
 		}
-		return j, o.compareAll(j, sub)
+		// The join for NOT IN reads its whole right input, and would do so again for each row of an enclosing query. A
+		// subquery keeps its hash table.
+		ok = o.compareAll(j, sub)
+		return j, ok && !(j.NullAware && o.inCorrelated && len(sub.Outer) == 0)
 	}
 	return nil, false
 }
@@ -82,7 +85,10 @@ func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 		if e.Kind == plan.Exists {
 			n = withSameExistence(n)
 		}
+		enclosing := o.inCorrelated
+		o.inCorrelated = len(e.Outer) > 0
 		n = o.normalize(o.postponeItems(n, resultColumns(e)))
+		o.inCorrelated = enclosing
 		if o.normalized == nil {
 			o.normalized = map[*plan.Subquery]plan.Node{}
 		}
