@@ -254,7 +254,16 @@ func (env *Env) beginAlteration(
 			end = reserved.first + catalog.IndexID(n)
 		}
 	}
-	n, err := env.objects.lockTableIn(ctx, alterMode(commands), t)
+	a, err := env.beginAlterationInTxn(ctx, t, alterMode(commands))
+	if err == nil {
+		a.reserved, a.reservedEnd = reserved, end
+	}
+	return a, err
+}
+
+// beginAlterationInTxn locks the table for an alteration that writes only in the statement's own transaction.
+func (env *Env) beginAlterationInTxn(ctx context.Context, t *catalog.Table, mode lock.Mode) (*alteration, error) {
+	n, err := env.objects.lockTableIn(ctx, mode, t)
 	if err != nil {
 		return nil, err
 	}
@@ -262,7 +271,7 @@ func (env *Env) beginAlteration(
 	if err != nil {
 		return nil, err
 	}
-	return &alteration{tableChange: c, old: catalog.Clone(n), reserved: reserved, reservedEnd: end}, nil
+	return &alteration{tableChange: c, old: catalog.Clone(n)}, nil
 }
 
 func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -212,7 +212,8 @@ func (env *Env) rewriteValues(ctx context.Context, t *catalog.Table, oldTypes *c
 	if pending := env.session.HasPendingEvents; pending != nil && pending(t.ID) { // Their rows have the old fields.
 		return pgerror.Unsupported("changing a type while a table that stores it has pending trigger events")
 	}
-	a, err := env.beginAlteration(ctx, t, []parser.AlterCommand{{Kind: parser.AlterColumnType}})
+	// A reservation would change the descriptor that the statement has already used to find the table.
+	a, err := env.beginAlterationInTxn(ctx, t, lock.AccessExclusive)
 	if err != nil {
 		return err
 	}

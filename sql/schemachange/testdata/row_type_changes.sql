@@ -317,3 +317,28 @@ SELECT * FROM glass;
 --> 1 | NULL
 DROP TABLE glass;
 --> DROP TABLE
+-- A statement that reaches a table indirectly can also rewrite one that is too large for the usual transaction.
+CREATE TYPE large_pair AS (a int, b int);
+--> CREATE TYPE
+CREATE DOMAIN large_key AS int;
+--> CREATE DOMAIN
+CREATE TABLE large_part (a int);
+--> CREATE TABLE
+CREATE TABLE large_parent (n int);
+--> CREATE TABLE
+CREATE TABLE large_holder (id large_key PRIMARY KEY, pair large_pair, part large_part) INHERITS (large_parent);
+--> CREATE TABLE
+INSERT INTO large_holder SELECT i, i, ROW(i, -i), ROW(i) FROM generate_series(1, 4000) i;
+--> INSERT 0 4000
+ALTER TYPE large_pair DROP ATTRIBUTE a;
+--> ALTER TYPE
+ALTER TABLE large_part ADD b int;
+--> ALTER TABLE
+ALTER TABLE large_parent ALTER n TYPE text;
+--> ALTER TABLE
+DROP DOMAIN large_key CASCADE;
+--> NOTICE: drop cascades to column id of table large_holder
+--> DROP DOMAIN
+SELECT * FROM large_holder WHERE n = '7';
+--> n | pair | part
+--> 7 | (-7) | (7,)
