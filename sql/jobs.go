@@ -22,10 +22,16 @@ import (
 
 // jobSettings override the defaults of roles and databases that are meant for applications.
 var jobSettings = []client.StartupSetting{
-	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", scope.SafeSearchPath}, {"dialect", "postgres"},
-	{"transaction_timeout", "0"}, {"standard_conforming_strings", "on"},
-	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"},
-	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
+	{Name: "statement_timeout", Value: "0"},
+	{Name: "lock_timeout", Value: "0"},
+	{Name: "search_path", Value: scope.SafeSearchPath},
+	{Name: "dialect", Value: "postgres"},
+	{Name: "transaction_timeout", Value: "0"},
+	{Name: "standard_conforming_strings", Value: "on"},
+	{Name: "default_transaction_isolation", Value: "serializable"},
+	{Name: "default_transaction_read_only", Value: "off"},
+	{Name: "client_encoding", Value: "UTF8"},
+	{Name: "extra_float_digits", Value: "1"},
 }
 
 // connectJob opens the session of a job, which the end of ctx terminates. No role logs in. The session has only the
@@ -35,9 +41,9 @@ func (s *Server) connectJob(
 	ctx context.Context, l feature.Login, connection client.Connection,
 ) (_ *Session, close func(), _ error) {
 	s.starting.Wait() // A job can begin as soon as its own feature has started.
-	own := []client.StartupSetting{{"application_name", cmp.Or(l.Application, "job")}}
+	own := []client.StartupSetting{{Name: "application_name", Value: cmp.Or(l.Application, "job")}}
 	for name, value := range l.Settings {
-		own = append(own, client.StartupSetting{name, value})
+		own = append(own, client.StartupSetting{Name: name, Value: value})
 	}
 	session, err := s.Connect(client.Request{
 		User: cmp.Or(l.User, catalog.DefaultSuperuserName), Database: l.Database,
@@ -222,7 +228,9 @@ func (s *Server) runCommand(ctx context.Context, c feature.Command) (string, err
 	connection := &commandClient{}
 	session, err := s.Connect(client.Request{
 		User: c.User, Database: c.Database,
-		Settings: []client.StartupSetting{{"application_name", c.Application}, {"client_encoding", "UTF8"}},
+		Settings: []client.StartupSetting{
+			{Name: "application_name", Value: c.Application}, {Name: "client_encoding", Value: "UTF8"},
+		},
 	}, connection)
 	if err != nil {
 		return "", err
