@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/cairndb/cairn/docs/examples"
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/tier"
@@ -62,7 +64,12 @@ func TestQueries(tt *testing.T) {
 
 	// The nodes exchange counts of the 20 different words, and not the 12,000 lines.
 	exchanged := regexp.MustCompile(`Distributed: nodes=[23] .*\n.*Exchanged: rows=\d\d `)
+	// A node that happens to hold all the table's leases has nothing to distribute, so two take turns.
+	other, err := pgx.Connect(t.ctx, t.cluster.Node(1).URL())
+	t.must(err)
+	defer other.Close(t.ctx)
 	wait.Until(t, "the word count is distributed", func() bool {
+		t.db, other = other, t.db
 		return exchanged.MatchString(strings.Join(t.query(`EXPLAIN ANALYZE TABLE wordcount.counts`), "\n"))
 	})
 }
