@@ -140,7 +140,7 @@ func (u *Runner) runExplain(
 	}
 	statement, began := n.Statement, time.Now()
 	declared, source := p.Declared, &p.Source
-	var chosen *planning.Cached
+	var c *planning.Cached
 	if e, ok := statement.(*parser.Execute); ok {
 		q, arguments, err := u.Statements.BindExecute(ctx, e)
 		if err != nil {
@@ -149,7 +149,7 @@ func (u *Runner) runExplain(
 		source, statement, declared, parameters = &q.Source, q.Statement.AST, q.Parameters, arguments.Values
 		u.Planner.Substitution = nil // The variables of a routine are not visible to a prepared statement.
 		if !options.Generic {
-			if chosen, err = u.planOfExecute(ctx, q, parameters); err != nil {
+			if c, err = u.planOfExecute(ctx, q, parameters); err != nil {
 				return err
 			}
 		}
@@ -166,7 +166,7 @@ func (u *Runner) runExplain(
 	if !bind.IsPlanned(statement) {
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
-	c, explained := chosen, &parser.Explain{Statement: statement}
+	explained := &parser.Explain{Statement: statement}
 	if options.Generic {
 		parameters, u.Planner.Substitution = nil, nil
 		c, err = u.Planner.Plan(ctx, &planning.Request{Node: explained, Source: source, Types: declared})

@@ -83,7 +83,9 @@ func yieldsRelations(n plan.Node) bool {
 func relationsOf(n plan.Node) (set plan.RelationSet) {
 	if origin := plan.OriginOf(n); origin != nil && origin.Relation != 0 {
 		set = 1 << origin.Relation
-		if _, joins := n.(*plan.LookupJoin); !joins && !isFetch(n) {
+		switch n.(type) {
+		case *plan.LookupJoin, *plan.IndexJoin:
+		default:
 			return set
 		}
 	}
@@ -91,11 +93,6 @@ func relationsOf(n plan.Node) (set plan.RelationSet) {
 		set |= relationsOf(input)
 	}
 	return set
-}
-
-func isFetch(n plan.Node) bool {
-	_, ok := n.(*plan.IndexJoin)
-	return ok
 }
 
 // accessKeyOf identifies a scan or a lookup join. The key is zero for other nodes.
@@ -131,8 +128,8 @@ func (o *optimizer) withFoundCost(n plan.Node) plan.Node {
 		return n
 	}
 	access := n
-	if isFetch(n) {
-		access = n.Inputs()[0]
+	if fetch, ok := n.(*plan.IndexJoin); ok {
+		access = fetch.Input
 	}
 	cost, estimate := o.options.Findings.Costs[accessKeyOf(access)], n.Estimated()
 	estimate.Startup, estimate.Cost = estimate.Startup+cost, estimate.Cost+cost
