@@ -18,17 +18,21 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 			AS 'SELECT ARRAY(SELECT x / 10 FROM unnest($1) x)';
 		CREATE FUNCTION top(int[]) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT max(x) FROM unnest($1) x';
 		CREATE TABLE few (id int PRIMARY KEY, k int);
-		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text);
+		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text, serial int,
+			state text);
 		CREATE TABLE named (name text PRIMARY KEY);
 		CREATE INDEX ON many (few);
 		CREATE INDEX ON many (at);
+		CREATE INDEX ON many (few, serial);
+		CREATE INDEX ON many (state);
 		CREATE INDEX ON many (lower(name));
 		CREATE INDEX ON many (top(list));
 		CREATE INDEX ON many USING gin (tens(list));
 		CREATE INDEX ON many USING gin (list);
 		CREATE VIEW counted AS SELECT *, (SELECT count(*) FROM many o WHERE o.id < m.at) n FROM many m;
 		INSERT INTO few SELECT i, i FROM generate_series(0, 2) i;
-		INSERT INTO many SELECT i, i % 3, i % 3, i, ARRAY[i], 'N' || i FROM generate_series(1, 3000) i;
+		INSERT INTO many SELECT i, i % 3, i % 3, i, ARRAY[i], 'N' || i, i,
+			CASE WHEN i % 500 = 0 THEN 'open' ELSE 'done' END FROM generate_series(1, 3000) i;
 		INSERT INTO named SELECT name || ' and more' FROM many`)
 	sqltest.Run(t, c, "ANALYZE")
 	pairs := regexp.MustCompile(`pairs=(\d+)`)
@@ -63,6 +67,15 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		"WITH m AS (SELECT * FROM many) SELECT id FROM m WHERE at < (SELECT max(k) FROM few)",
 		"SELECT DISTINCT few FROM many WHERE few = 1",
 		"SELECT * FROM (SELECT id, row_number() OVER (ORDER BY at) n FROM many) m WHERE n BETWEEN 11 AND 20",
+		"SELECT * FROM many WHERE state <> 'done'",
+		"SELECT 1 FROM few f JOIN many m ON m.few = f.id WHERE f.k > 0 LIMIT 1",
+		"SELECT m.name FROM few f JOIN many m ON m.few = f.id WHERE m.serial > 2990 AND f.k > 0",
+		"SELECT m.name FROM many m JOIN few f ON f.id = m.few WHERE f.id = 1 ORDER BY m.at LIMIT 5",
+		"SELECT m.name FROM many m JOIN few f ON f.id = m.few WHERE f.id = 9 ORDER BY m.name LIMIT 5",
+		"SELECT m.name, f.k FROM many m LEFT JOIN few f ON f.id = m.k WHERE m.k = 1 ORDER BY m.at LIMIT 5",
+		"SELECT DISTINCT ON (m.k) m.name FROM many m JOIN few f ON f.id = m.k WHERE m.k = 1 ORDER BY m.k, m.at",
+		"SELECT * FROM many a LEFT JOIN many b ON b.id = a.at JOIN few f ON f.id = a.id WHERE b.name IS NULL",
+		"SELECT m.name FROM many m WHERE (m.at, m.k) IN (SELECT unnest('{1,2}'::int[]), unnest(ARRAY[1, 2]))",
 		"SELECT n FROM counted ORDER BY at LIMIT 3",
 		"SELECT sum(n) FILTER (WHERE at = 2), max(CASE WHEN at = 3 THEN n END) FROM counted WHERE id < 200",
 	} {

@@ -138,6 +138,43 @@ func TestPlanCacheMode(t *testing.T) {
 	}
 }
 
+// Some neighbors among the literals are similar enough to share a plan, although each would get another by itself.
+func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, at int, note text); CREATE INDEX ON job (at);
+		INSERT INTO job SELECT i, i FROM generate_series(1, 900) i; ANALYZE job`)
+	shared := 0
+	for bound := 10; bound < 300; bound += 10 {
+		query := fmt.Sprintf("SELECT count(note) FROM job WHERE at < %d;", bound)
+		shown := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, COSTS OFF) "+query)
+		read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) })
+		if (read == 900) != strings.Contains(shown, "Seq Scan") || !strings.Contains(shown, fmt.Sprint("rows=", bound-1)) {
+			t.Errorf("%s reads %d entries, but EXPLAIN shows\n%s", query, read, shown)
+		}
+		shared += strings.Count(shown, "$1")
+	}
+	if shared == 0 {
+		t.Error("no query has used the plan for other literals")
+	}
+}
+
+// A condition on the result of outer joins must wait for all of them, in whichever order they run.
+func TestFilterFollowsItsOuterJoins(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE a AS SELECT i k FROM generate_series(1, 4) i; CREATE TABLE d AS TABLE a;
+		CREATE TABLE b AS SELECT k FROM a WHERE k < 4;
+		CREATE TABLE c (k, gone) AS VALUES (1, true), (2, NULL)`)
+	for _, order := range []string{"((a b) c) d", "(a (b c)) d", "((a d) b) c", "(a d) (b c)", "((a b) d) c"} {
+		hint := "/*+ Leading((" + order + ")) */ "
+		query := "SELECT string_agg(a.k::text, '' ORDER BY a.k) FROM a LEFT JOIN b ON b.k = a.k " +
+			"LEFT JOIN c ON c.k = b.k JOIN d ON d.k = a.k WHERE c.gone IS NULL"
+		shown := sqltest.Rows(t, c, hint+"EXPLAIN "+query)
+		if got := sqltest.Rows(t, c, hint+query); got != "234" || !strings.Contains(shown, "Hints Followed") {
+			t.Errorf("the order %s yields %s:\n%s", order, got, shown)
+		}
+	}
+}
+
 // Parsing and planning take several times the allocations of a lookup whose plan is cached.
 func TestCommentsAndIndexesDoNotDisableTheCaches(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -184,6 +185,8 @@ type paced struct {
 	// unrepeatable is set if the consumer's expressions have side effects, such as nextval, so that retrySingly must
 	// not hand it the same rows a second time.
 	unrepeatable bool
+	// most limits the rows of the next step, unless it is 0.
+	most int
 	// batch is the last batch that was read from the input. Next has returned its rows before number end, and the
 	// latest call returned the rows [begin, end).
 	batch      *vector.Batch
@@ -211,7 +214,7 @@ func (p *paced) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 	n := 1
 	if !p.singly {
-		n = min(p.pace.rows(), p.batch.Length-p.end)
+		n = min(p.pace.rows(), cmp.Or(p.most, allRows), p.batch.Length-p.end)
 	}
 	p.begin, p.end = p.end, p.end+n
 	switch n {

@@ -67,7 +67,7 @@ func hasNoOrder(n plan.Node) (unordered, blocking bool) {
 	case *plan.DistinctRows:
 		return !n.Ordered, false
 	case *plan.Join:
-		return n.Method != plan.Merge && !n.Lateral, false
+		return !n.KeepsOrder(), false
 	case *plan.Filter, *plan.Project:
 		return hasNoOrder(n.Inputs()[0])
 	case *plan.LookupJoin, *plan.IndexJoin:

@@ -55,10 +55,10 @@ func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
 	return h, out, err
 }
 
-// spend is called for each request of the first input, with the number of pairs that it has read. h may be nil.
-func (h *hedge) spend(pairs int64) {
+// spend counts the cost of a read by the first input. h may be nil.
+func (h *hedge) spend(cost int64) {
 	if h != nil {
-		h.budget.Add(-pairs - lookupPairs)
+		h.budget.Add(-cost)
 	}
 }
 

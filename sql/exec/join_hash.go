@@ -37,6 +37,7 @@ type hashJoin struct {
 	peak         int64 // in bytes
 	bloomColumns []bloomColumn
 	spilled      bool // the right input did not fit in memory
+	singleRight  bool // see plan.Join
 	lazy         lazyRight
 }
 
@@ -60,7 +61,7 @@ func (b *builder) hashJoin(
 		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
 		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0,
 	}
-	j.lazy.enabled = lazy
+	j.lazy.enabled, j.singleRight = lazy, n.SingleRight
 	if !lazy {
 		j.bloomColumns = b.bloomColumns(n, j)
 		b.allowAnyOrder(n.Right)
@@ -165,6 +166,9 @@ func (j *hashJoin) build(ctx context.Context) error {
 			}
 		}
 		j.store.appendBatch(b)
+		if j.singleRight && j.store.length > 1 {
+			return internalf("the input of a join has more than one row")
+		}
 		fits, err := j.store.fits()
 		if err != nil {
 			return err

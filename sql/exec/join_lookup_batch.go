@@ -33,6 +33,11 @@ type lookupReader struct {
 	anyOrder bool      // see allowAnyOrder
 	offset   *rowLimit // a limit whose OFFSET is skipped without lookups, or nil
 	counted  bool      // each lookup counts as an index scan in the statistics views
+	// Under a goal, the rows that are looked up together and the pages of their entries start small, and then grow.
+	// inputRows is the estimate for the input, and pageRows the size of the next batch's first page.
+	goal      rowGoal
+	inputRows float64
+	pageRows  int64
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -73,6 +78,7 @@ func (b *builder) lookupReader(
 	}
 	l := &lookupReader{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix),
 		gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
+	l.goal, l.inputRows = b.goal, input.Estimated().Rows
 	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}, hedged: b.hedged}
 	if lock.Strength != kvpb.LockNone {
 		l.input.pace, l.fetcher.revisions = b.lockingPace(), b.revisions
@@ -84,6 +90,11 @@ func (b *builder) lookupReader(
 func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
+	l.input.most, l.pageRows = 0, lastPageRows
+	if needed := l.goal.needed(l.inputRows, false); needed > 0 {
+		first := l.goal.atFirst(needed)
+		l.input.most, l.pageRows = int(max(minGoalRows, first)), max(firstPageRows, first)
+	}
 	l.fetcher.cache.use = l.rt.cacheUseFor(cacheLookups, l.fetcher.lock)
 	return l.input.Open(ctx)
 }
@@ -177,6 +188,9 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		return nil, 0, err
 	}
 	l.taken += b.Length
+	if l.input.most > 0 {
+		l.input.most = max(l.input.most, 2*l.taken)
+	}
 	if l.counted {
 		l.rt.env.countScans(l.layout.Index.OID, b.Length)
 	}
@@ -232,7 +246,8 @@ func (l *lookupReader) start() {
 			l.spans, l.origins = append(l.spans, w), append(l.origins, int32(i))
 		}
 	}
-	l.fetcher.start(l.spans, l.origins, lastPageRows)
+	l.fetcher.start(l.spans, l.origins, max(l.pageRows, 2*int64(len(l.spans))))
+	l.pageRows = min(2*l.pageRows, lastPageRows)
 	l.first, l.end, l.page, l.at = 0, 0, nil, 0
 }
 

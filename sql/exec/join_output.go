@@ -34,6 +34,9 @@ type joinOutput struct {
 	// rows per step because the join has side effects.
 	pace     pace
 	capacity int
+	// most also limits capacity. Under a goal it starts small, and doubles with each flush.
+	goal rowGoal
+	most int
 	// source holds the left rows of all slots, and store their right rows. If store is nil, the caller that adds a
 	// candidate sets the right columns itself.
 	source *vector.Batch
@@ -68,7 +71,7 @@ func (b *builder) joinOutput(kind plan.JoinKind, left, right schema, on []plan.S
 	}
 	p := &joinOutput{
 		kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()),
-		compared: make([]bool, len(both)),
+		compared: make([]bool, len(both)), goal: b.goal,
 	}
 	p.pace = b.paceSince(before)
 	for _, condition := range on {
@@ -87,13 +90,20 @@ func (b *builder) joinOutput(kind plan.JoinKind, left, right schema, on []plan.S
 }
 
 func (p *joinOutput) reset() {
-	p.matched = false
+	p.matched, p.most = false, vector.Size
+	if needed := p.goal.needed(0, false); needed > 0 {
+		p.most = int(min(max(needed, minGoalRows), vector.Size))
+	}
+	p.n = 0
 	p.empty()
 }
 
 // empty discards all slots.
 func (p *joinOutput) empty() {
-	p.n, p.source, p.capacity = 0, nil, cmp.Or(p.pace.rt.env.BatchRows, vector.Size)
+	if p.n == p.most {
+		p.most = min(2*p.most, vector.Size)
+	}
+	p.n, p.source, p.capacity = 0, nil, min(p.most, cmp.Or(p.pace.rt.env.BatchRows, vector.Size))
 	if p.pace.rows() < vector.Size {
 		p.capacity = 1
 	}

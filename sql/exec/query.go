@@ -389,7 +389,8 @@ func (q *Query) Observed() (list []plan.Observed) {
 		}
 		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops}
 		if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok {
-			one.Pairs = r.reads().Pairs
+			reads := r.reads()
+			one.Pairs, one.Work = reads.Pairs, max(reads.Work, reads.Pairs) // Estimates do not count on the scan cache.
 		}
 		list = append(list, one)
 	}

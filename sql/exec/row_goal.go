@@ -6,14 +6,17 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
-// rowGoal tells a scan that a LIMIT above it will probably stop the query early. The scan then starts with a small
-// page, and so do the lookups and joins that it feeds. Unlike demand it is only an estimate: a scan that must go on
-// fetches ever larger pages. The zero value stands for no limit.
+// rowGoal tells a scan or a join that a LIMIT above it will probably stop the query early, so that it starts with a
+// few rows. Unlike demand it is only an estimate: an operator that must go on reads ever more at a time. The zero value
+// stands for no limit.
 type rowGoal struct {
 	limit *rowLimit
 	// rows is the optimizer's estimate of the rows that the limit's input has in all.
 	rows float64
 }
+
+// minGoalRows is the least number of rows that a join processes at once under a goal.
+const minGoalRows = 16
 
 // goalOf returns the goal of a consumer other than a LIMIT that will probably stop after some rows of n.
 func goalOf(rows int64, n plan.Node) rowGoal {
@@ -31,17 +34,29 @@ func (g rowGoal) onInputs(n plan.Node) rowGoal {
 // firstPage returns the number of entries that a scan is expected to read, or 0 if that is unknown. The limit must have
 // been opened.
 func (g rowGoal) firstPage(n *plan.Scan) int64 {
+	if len(n.Filter) > 0 {
+		return g.needed(max(n.Rows, n.Cost-n.Startup), false)
+	}
+	return g.needed(n.Rows, n.Rows == g.rows)
+}
+
+// needed returns how many of an estimated number of entries or rows are expected to satisfy the limit, or 0 if that is
+// unknown. isExact says that each of them reaches it.
+func (g rowGoal) needed(entries float64, isExact bool) int64 {
 	if g.limit == nil || g.limit.left <= 0 {
 		return 0
 	}
-	wanted, entries := min(g.limit.skip, lastPageRows)+min(g.limit.left, lastPageRows), n.Rows
-	if len(n.Filter) > 0 {
-		entries = max(entries, n.Cost-n.Startup)
-	}
-	if entries == g.rows && len(n.Filter) == 0 {
+	wanted := min(g.limit.skip, lastPageRows) + min(g.limit.left, lastPageRows)
+	if isExact {
 		return wanted
 	}
 	// Estimates of a few rows are unreliable, and a second page costs more than a few needless rows.
 	perRow := min(max(entries/max(g.rows, 1), 1), lastPageRows)
 	return int64(math.Ceil(1.25*perRow*float64(wanted))) + 1
+}
+
+// atFirst returns how many of the needed entries or rows to read at once. Beyond a usual first page the estimate is not
+// trusted, because the matches may well come first.
+func (g rowGoal) atFirst(needed int64) int64 {
+	return min(needed, max(firstPageRows, g.needed(0, false)))
 }

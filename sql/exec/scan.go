@@ -196,8 +196,12 @@ func (s *scan) Open(ctx context.Context) error {
 	s.bloomFilters, s.begun = nil, false
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.cache.use = s.cacheUse(first)
-	s.fetcher.start(s.ranges, nil, first)
-	s.cachedRows = int(min(cmp.Or(first, vector.Size), vector.Size))
+	page := first
+	if s.goal.limit != nil {
+		page = s.goal.atFirst(first)
+	}
+	s.fetcher.start(s.ranges, nil, page)
+	s.cachedRows = int(min(cmp.Or(page, vector.Size), vector.Size))
 	if s.short.sole {
 		return s.openSole(ctx, first)
 	}

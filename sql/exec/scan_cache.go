@@ -181,10 +181,18 @@ func (s *scan) noteSparse() {
 // fetchCached is like fetch, but reads from the cache. It returns false if the first remaining span is not there.
 func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
 	switch {
-	case f.cache.use == cacheScans && f.spans[0].end != nil && f.reverse:
-		return f.scanCachedInReverse(ctx)
 	case f.cache.use == cacheScans && f.spans[0].end != nil:
-		return f.scanCached(ctx)
+		if len(f.cache.following) == 0 {
+			if ok, err := f.findFollowing(ctx); !ok || err != nil {
+				return false, err
+			}
+		}
+		if f.reverse {
+			f.scanCachedInReverse()
+		} else {
+			f.scanCached()
+		}
+		return true, nil
 	case f.cache.use == cacheLookups && (f.asked+len(f.spans) >= minCachedLookups || f.rt.env.ForceParallel):
 		return f.lookUpCached(ctx)
 	}
@@ -201,13 +209,8 @@ func (f *fetcher) mayBeCached() bool {
 }
 
 // scanCached sets f.cache.rows to the first entries of the first remaining span.
-func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
+func (f *fetcher) scanCached() {
 	c := &f.cache
-	if len(c.following) == 0 {
-		if ok, err = f.findFollowing(ctx); !ok || err != nil {
-			return false, err
-		}
-	}
 	next := c.followingEnd
 	if len(c.following) > 0 {
 		c.rows, c.following = c.following[0], c.following[1:]
@@ -219,17 +222,11 @@ func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 	if bytes.Equal(next, f.spans[0].end) {
 		f.spans = f.spans[1:]
 	}
-	return true, nil
 }
 
 // scanCachedInReverse fills the page with the last entries of the first remaining span, in descending order.
-func (f *fetcher) scanCachedInReverse(ctx context.Context) (ok bool, err error) {
+func (f *fetcher) scanCachedInReverse() {
 	c := &f.cache
-	if len(c.following) == 0 {
-		if ok, err = f.findFollowing(ctx); !ok || err != nil {
-			return false, err
-		}
-	}
 	rest := c.followingEnd
 	if last := len(c.following) - 1; last >= 0 {
 		r := &c.following[last]
@@ -237,7 +234,6 @@ func (f *fetcher) scanCachedInReverse(ctx context.Context) (ok bool, err error) 
 		f.page = taken.AppendEntries(f.page, taken.first, taken.end)
 		slices.Reverse(f.page)
 		f.countCached(taken)
-		f.hedged.spend(int64(len(f.page)))
 		r.end = taken.first
 		if r.end == r.first {
 			c.following = c.following[:last]
@@ -250,7 +246,6 @@ func (f *fetcher) scanCachedInReverse(ctx context.Context) (ok bool, err error) 
 	if bytes.Equal(rest, f.spans[0].start) {
 		f.spans, c.following = f.spans[1:], nil
 	}
-	return true, nil
 }
 
 // segmentFor returns the segment in which a scan of a span begins, or nil. It also returns the part of the span that
@@ -424,7 +419,9 @@ func (f *fetcher) current(ctx context.Context, s *scancache.Segment, span kvpb.S
 
 // lookUpCached fills the page with the entries of the first remaining spans, as far as they are in the cache.
 func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
-	for size := 0; len(f.spans) > 0 && len(f.page) < lastPageRows && size < pageBytes; ok = true {
+	most := int(f.most)
+	f.most = min(4*f.most, lastPageRows)
+	for size := 0; len(f.spans) > 0 && len(f.page) < most && size < pageBytes; ok = true {
 		span, c := &f.spans[0], &f.cache
 		s, err := f.segmentAt(ctx, span.start)
 		if err != nil && len(f.page) > 0 {
@@ -449,6 +446,11 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 		}
 		if f.firstOnly && first < end && len(changes) == 0 {
 			end, done = first+1, true
+		}
+		if end-first > most {
+			end, done = first+most, false
+			span.start = s.Key(end)
+			changes = changes[:len(changes)-len(changedSegment{changes: changes}.changesIn(*span))]
 		}
 		c.at, size, f.page = first, size+s.Bytes(first, end), s.AppendMerged(f.page, first, end, changes)
 		for len(f.origin) < len(f.page) {
@@ -486,10 +488,11 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 	return s, nil
 }
 
-// countCached adds entries to the statistics.
+// countCached counts entries as read.
 func (f *fetcher) countCached(r segmentRange) {
 	const speedup = 8 // They are already decoded.
-	f.countPairs(int64(r.end-r.first), int64(r.end-r.first)/speedup)
+	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/speedup)
+	f.hedged.spend(int64(r.end - r.first))
 	if f.rt.env.Statistics {
 		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}
@@ -541,7 +544,6 @@ func (s *scan) decodeCached(out *scanned) error {
 		err = s.decodeEach(out, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n))
 	}
 	s.fetcher.countCached(segmentRange{c.Segment, c.first, c.first + n})
-	s.fetcher.hedged.spend(int64(n))
 	c.first += n
 	return err
 }

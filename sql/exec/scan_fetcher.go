@@ -95,11 +95,11 @@ type fetcher struct {
 	sharedStats *fetchStats // if set, used instead of ownStats
 }
 
-// fetchStats counts a fetcher's reads in one execution. Only pairs is kept without Env.Statistics.
+// fetchStats counts a fetcher's reads in one execution. Only pairs and work are kept without Env.Statistics.
 type fetchStats struct {
-	execution                     uint64
-	pairs, bytes, fragmentResults atomic.Int64
-	bloomDropped                  atomic.Int64 // rows that Bloom filters dropped on this node
+	execution                           uint64
+	pairs, work, bytes, fragmentResults atomic.Int64
+	bloomDropped                        atomic.Int64 // rows that Bloom filters dropped on this node
 	kvpb.Meter
 }
 
@@ -246,7 +246,7 @@ func (f *fetcher) stats() *fetchStats {
 	if w.execution != f.rt.execution {
 		w.execution = f.rt.execution
 		for _, count := range []*atomic.Int64{
-			&w.pairs, &w.bytes, &w.fragmentResults, &w.bloomDropped, &w.NetworkBytes, &w.LockWaitNanos,
+			&w.pairs, &w.work, &w.bytes, &w.fragmentResults, &w.bloomDropped, &w.NetworkBytes, &w.LockWaitNanos,
 		} {
 			count.Store(0)
 		}
@@ -257,7 +257,7 @@ func (f *fetcher) stats() *fetchStats {
 func (f *fetcher) reads() *plan.ReadStats {
 	w := f.stats()
 	return &plan.ReadStats{
-		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), NetworkBytes: w.NetworkBytes.Load(),
+		Pairs: w.pairs.Load(), Work: w.work.Load(), Bytes: w.bytes.Load(), NetworkBytes: w.NetworkBytes.Load(),
 		LockWait: time.Duration(w.LockWaitNanos.Load()),
 	}
 }
@@ -334,7 +334,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	for i := range responses {
 		r := &responses[i]
 		span := f.spans[i]
-		f.hedged.spend(r.NumKeys)
+		f.hedged.spend(r.NumKeys + lookupPairs)
 		for _, revision := range r.Revisions {
 			f.revisions[string(revision.Key)] = revision
 		}
@@ -446,6 +446,7 @@ func (f *fetcher) count(responses []kvpb.Response) {
 // countPairs counts rows or index entries that the fetcher has read, and their share of Query.Work.
 func (f *fetcher) countPairs(pairs, work int64) {
 	f.stats().pairs.Add(pairs)
+	f.stats().work.Add(work)
 	f.rt.work.Add(work)
 	f.uncounted += pairs
 }

@@ -42,6 +42,8 @@ const (
 	ByteLength
 	// IntegerSeries yields the integers from its first argument to its second.
 	IntegerSeries
+	// ArrayElements yields the elements of its only argument, an array.
+	ArrayElements
 	// Now is a time that is fixed for the statement.
 	Now
 	// SpatialOverlap is true only if two shapes meet or are near each other.

@@ -37,6 +37,7 @@ var declarations = []Declaration{
 	{0, CastsToText, "quote_literal quote_nullable"},
 	{0, FillsRows, `json_populate_record json_populate_recordset jsonb_populate_record jsonb_populate_recordset`},
 	{ByteLength, Total, "octet_length(text) octet_length(bytea)"},
+	{ArrayElements, 0, "unnest(anyarray)"},
 	{IntegerSeries, 0, `generate_series(int4,int4) generate_series(int4,int4,int4) generate_series(int8,int8)
 		generate_series(int8,int8,int8)`},
 

@@ -170,14 +170,20 @@ func (u *Runner) runExplain(
 	if options.Generic {
 		parameters, u.Planner.Substitution = nil, nil
 		c, err = u.Planner.Plan(ctx, &planning.Request{Node: explained, Source: source, Types: declared})
-	} else {
-		options.Remains = u.remainingMembers(ctx, parameters)
-		if c == nil {
-			c, err = u.Planner.PlanToExplain(ctx, explained, source, declared, parameters)
-		}
+	} else if c == nil {
+		c, err = u.Planner.PlanToExplain(ctx, explained, source, declared, parameters)
 	}
 	if err != nil {
 		return err
+	}
+	values := parameters
+	if !options.Generic {
+		if statement == n.Statement && len(parameters) == 0 {
+			if c, values, err = u.planOfLiterals(ctx, source, c); err != nil {
+				return err
+			}
+		}
+		options.Remains = u.remainingMembers(ctx, values)
 	}
 	options.Planning, options.PlanBytes = time.Since(began), c.Plan.Bytes
 	for _, t := range append(planning.EstimatedTables(c.Plan), c.Tables...) { // The estimates reveal common values.
@@ -200,12 +206,12 @@ func (u *Runner) runExplain(
 	}
 	var stats func(plan.Node) *plan.ActualStats
 	if options.Analyze {
-		if stats, err = u.runWithStatistics(ctx, c.Plan, parameters, &options); err != nil {
+		if stats, err = u.runWithStatistics(ctx, c.Plan, values, &options); err != nil {
 			return err
 		}
 	}
 	if options.DistSQL {
-		env := u.Env.New(parameters)
+		env := u.Env.New(values)
 		q, err := exec.Build(ctx, env, c.Plan)
 		if err != nil {
 			return err
@@ -238,6 +244,27 @@ func (u *Runner) planOfExecute(
 		return nil, nil
 	}
 	return u.Statements.ChoosePlan(ctx, p, values)
+}
+
+// planOfLiterals returns the plan with which the statement in the EXPLAIN source would run as a simple query, and the
+// values of its parameters. That is own, which was made for its literals, unless the node has cached another one for
+// similar literals.
+func (u *Runner) planOfLiterals(
+	ctx context.Context, source *planning.Source, own *planning.Cached,
+) (*planning.Cached, []types.Datum, error) {
+	at := strings.LastIndex(source.Text, source.Explained().Statement.Text)
+	if at < 0 || u.Tx.InRoutine() {
+		return own, nil, nil
+	}
+	p, values, err := u.Statements.FindParameterized(ctx, source.Text[at:])
+	if p == nil {
+		return own, nil, err
+	}
+	cached, err := u.planOfExecute(ctx, p, values)
+	if cached == nil || cached.Plan.PlanID == own.Plan.PlanID {
+		return own, nil, err
+	}
+	return cached, values, nil
 }
 
 // remainingMembers returns the function for explain.Options.Remains. After an error, all members remain.

@@ -50,6 +50,8 @@ type Execution struct {
 	// Plan is the ID of the plan and Pin the time of its pin, or 0. PinProblem says why the pin was not followed.
 	Plan, Pin  int64
 	PinProblem string
+	// Family is the same for the plans that a node keeps side by side, for different values. It may be 0.
+	Family int64
 	// Misestimated is set if it read far more than estimated. Corrects is the ID of the plan that this one has replaced
 	// for that reason, or 0. Advice creates the indexes that would improve a plan after such an execution.
 	Misestimated bool

@@ -145,7 +145,7 @@ func (o *optimizer) addRange(spans []plan.Span, constraints []*constraint, id pl
 	var low, high *plan.Bound
 	share := func(low, high *plan.Bound) float64 {
 		list := func(b *plan.Bound) []*plan.Bound { return slices.DeleteFunc([]*plan.Bound{b}, isNil) }
-		return o.rangeSelectivity(o.columnStatistics(id, orderValues), list(low), list(high))
+		return o.columnSelectivity(&restriction{column: id, low: list(low), high: list(high)})
 	}
 	for _, c := range constraints {
 		if c == nil || c.column != id {
@@ -202,13 +202,35 @@ func addNotNull(
 // returns nil unless one of the conditions is an OR in which every disjunct constrains a further column of the index.
 func (o *optimizer) pathOfOr(scan *plan.Scan, conditions []plan.Scalar, prefix *path) *path {
 	for i, c := range conditions {
-		if or, ok := c.(*plan.Or); ok {
-			if p := o.pathOfArms(scan, conditions, prefix, or.Arguments, i); p != nil {
+		if arms := o.armsOf(c, plan.FindColumn(scan.Columns, prefix.index.Columns[prefix.columns].Column)); arms != nil {
+			if p := o.pathOfArms(scan, conditions, prefix, arms, i); p != nil {
 				return p
 			}
 		}
 	}
 	return nil
+}
+
+// maxUnequalShare is the selectivity up to which an index serves the operator <>.
+const maxUnequalShare = 0.1
+
+// armsOf returns the disjuncts of a condition, or nil if it has none. state <> 'done' has the two ranges around that
+// value if state is the given key column, and most rows have that value.
+func (o *optimizer) armsOf(c plan.Scalar, key plan.ColumnID) []plan.Scalar {
+	if or, ok := c.(*plan.Or); ok {
+		return or.Arguments
+	}
+	call, ok := c.(*plan.Call)
+	if !ok || key == 0 || call.Function.Comparison() != types.NotEqual ||
+		indexedColumn(call.Arguments[0], plan.ColumnSetOf(key)) == nil ||
+		o.selectivity([]plan.Scalar{c}) > maxUnequalShare {
+		return nil
+	}
+	less, greater := o.comparedBy(types.Less, call), o.comparedBy(types.Greater, call)
+	if less == nil || greater == nil {
+		return nil
+	}
+	return []plan.Scalar{less, greater}
 }
 
 // pathOfArms is pathOfOr for the disjuncts of conditions[at].
@@ -456,7 +478,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		if err != nil {
 			continue
 		}
-		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(column.ID, x.Array)
+		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(x.Array, o.rowsOfColumn(column.ID))
 		elements := costed(
 			&plan.FunctionScan{
 				Sets: []plan.SetItem{
@@ -469,7 +491,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
 		for _, ix := range o.indexesFor(scan, rest.Filter) {
-			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g), false); n != nil {
+			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g)); n != nil {
 				c.add(n)
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -63,13 +62,7 @@ func (o *optimizer) rowsOfColumn(id plan.ColumnID) float64 {
 
 // assumeRestriction records the estimate of a restriction, if that depends on parameters.
 func (o *optimizer) assumeRestriction(r *restriction) {
-	operands := r.equal
-	if !r.listed {
-		operands = nil
-		for _, b := range slices.Concat(r.low, r.high) {
-			operands = append(operands, b.Value)
-		}
-	}
+	operands := r.operands()
 	if r.null || !slices.ContainsFunc(operands, hasParameter) {
 		return
 	}
@@ -77,59 +70,16 @@ func (o *optimizer) assumeRestriction(r *restriction) {
 	if known == nil || o.isAssumed(r.column, all) {
 		return
 	}
-	share := rangeShare(known, r)
-	if r.listed {
-		share = listShare(known, r.equal)
+	evaluators := make([]valueFunc, min(len(operands), maxEstimated))
+	for i := range evaluators {
+		if sameOrder(operands[i].Type(), known.Type) {
+			evaluators[i] = valueOf(operands[i])
+		}
+	}
+	share := func(c *types.Context, values []types.Datum) float64 {
+		return r.share(known, func(i int) (types.Datum, bool) { return evaluators[i].evaluate(c, values) })
 	}
 	o.assume(r.column, all, o.rowsOfColumn(r.column), o.columnSelectivity(r), share)
-}
-
-// comparableValue is valueOf for an expression that is compared with the values of a column.
-func comparableValue(s plan.Scalar, known *statistics.Column) valueFunc {
-	if !sameOrder(s.Type(), known.Type) {
-		return nil
-	}
-	return valueOf(s)
-}
-
-func listShare(known *statistics.Column, list []plan.Scalar) selectivityFunc {
-	items := make([]valueFunc, min(len(list), maxEstimated))
-	for i := range items {
-		items[i] = comparableValue(list[i], known)
-	}
-	scale := float64(len(list)) / float64(len(items))
-	return func(c *types.Context, values []types.Datum) (share float64) {
-		for _, item := range items {
-			if d, ok := item.evaluate(c, values); !ok {
-				share += known.EqualUnknown()
-			} else if !d.Null {
-				share += known.Equal(d)
-			}
-		}
-		return math.Min(1, share*scale)
-	}
-}
-
-func rangeShare(known *statistics.Column, r *restriction) selectivityFunc {
-	bounds, lows := slices.Concat(r.low, r.high), len(r.low)
-	operands := make([]valueFunc, len(bounds))
-	for i, b := range bounds {
-		operands[i] = comparableValue(b.Value, known)
-	}
-	return func(c *types.Context, values []types.Datum) float64 {
-		from, to, unknown := 0.0, 1-known.NullShare, 1.0
-		for i, b := range bounds {
-			switch d, ok := operands[i].evaluate(c, values); {
-			case !ok || d.Null:
-				unknown *= oneBoundSelectivity
-			case i < lows:
-				from = math.Max(from, known.Below(d, !b.Inclusive))
-			default:
-				to = math.Min(to, known.Below(d, b.Inclusive))
-			}
-		}
-		return math.Max(0, to-from) * unknown
-	}
 }
 
 // assumedArrayLength is the number of elements in an array that is not known during planning.
@@ -168,10 +118,16 @@ func (o *optimizer) arraySelectivity(x *plan.AnyAll) (float64, bool) {
 	return guess, true
 }
 
-// arrayLength returns the expected number of elements in an array that is looked up in an index on a column.
-func (o *optimizer) arrayLength(column plan.ColumnID, array plan.Scalar) float64 {
+// maxAssumedElements is the length beyond which all arrays that unnest reads get the same plan.
+const maxAssumedElements = 100_000
+
+// arrayLength returns the expected number of elements in an array. The parameter most is as in assumeCount.
+func (o *optimizer) arrayLength(array plan.Scalar, most float64) float64 {
+	if list, ok := array.(*plan.ArrayOf); ok && !list.Nested {
+		return float64(max(1, len(list.Elements)))
+	}
 	value := valueOf(array)
-	if value == nil || !hasParameter(array) || array.Type().Family != types.ArrayFamily {
+	if value == nil || array.Type().Family != types.ArrayFamily {
 		return assumedArrayLength
 	}
 	length := func(c *types.Context, values []types.Datum) float64 {
@@ -180,7 +136,10 @@ func (o *optimizer) arrayLength(column plan.ColumnID, array plan.Scalar) float64
 		}
 		return assumedArrayLength
 	}
-	return o.assumeCount(array, o.rowsOfColumn(column), assumedArrayLength, length)
+	if !hasParameter(array) {
+		return length(o.logical.Types, nil)
+	}
+	return o.assumeCount(array, most, assumedArrayLength, length)
 }
 
 // assumeCount is assume for a number of rows that does not come from statistics, and that matters only up to most. It

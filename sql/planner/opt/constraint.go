@@ -66,12 +66,16 @@ func (o *optimizer) negatedComparison(c plan.Scalar) *plan.Call {
 	if !ok || negatedComparisons[call.Function.Comparison()] == "" {
 		return nil
 	}
-	name := negatedComparisons[call.Function.Comparison()]
-	opposite, err := o.binder.Operator(string(name), call.Arguments[0], call.Arguments[1])
-	if err != nil || opposite.Function.Comparison() != name {
+	return o.comparedBy(negatedComparisons[call.Function.Comparison()], call)
+}
+
+// comparedBy returns another comparison of the operands of a comparison, or nil if their types lack it.
+func (o *optimizer) comparedBy(name types.Comparison, call *plan.Call) *plan.Call {
+	other, err := o.binder.Operator(string(name), call.Arguments[0], call.Arguments[1])
+	if err != nil || other.Function.Comparison() != name {
 		return nil
 	}
-	return opposite
+	return other
 }
 
 // indexedColumn returns the column that s refers to, if it is in own, the set of the scanned table's columns. It looks

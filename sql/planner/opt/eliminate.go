@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // canEliminateLeftJoin reports whether a left join can be eliminated, because each left row has at most one match and
@@ -31,4 +32,46 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 		}
 	}
 	return groups
+}
+
+// hasOneGroup reports whether all rows of n are equal in some columns, so that the first can stand for them.
+func (o *optimizer) hasOneGroup(n plan.Node, columns []plan.ColumnID) bool {
+	return plan.ColumnSetOf(columns...).SubsetOf(o.constantColumns(n)) && !plan.NodeIsVolatile(n) &&
+		o.Apply(plan.PushLimit)
+}
+
+// constantColumns returns columns that conditions in a normalized tree make equal in all of its rows.
+func (o *optimizer) constantColumns(n plan.Node) (set plan.ColumnSet) {
+	switch x := n.(type) {
+	case *plan.Scan:
+		for _, k := range o.constraintsOf(x.Columns, x.Filter) { // Values of an outer row count too.
+			if k != nil && k.exact && len(k.equal) == 1 {
+				set.Add(k.column)
+			}
+		}
+	case *plan.Filter:
+		return plan.WithConstantColumns(o.constantColumns(x.Input), x.Conditions)
+	case *plan.Sort:
+		return o.constantColumns(x.Input)
+	case *plan.Project:
+		set = o.constantColumns(x.Input)
+		for _, i := range x.Items {
+			if v, ok := i.Value.(*plan.Variable); ok && set.Has(v.ID) {
+				set.Add(i.ID)
+			}
+		}
+	case *plan.JoinGroup:
+		for _, in := range x.Members {
+			set.Union(o.constantColumns(in))
+		}
+	case *plan.Join:
+		if x.Kind != plan.Right && x.Kind != plan.Full {
+			return o.constantColumns(x.Left)
+		}
+	}
+	return set
+}
+
+func firstRowOf(n plan.Node) *plan.Limit {
+	return &plan.Limit{Input: n, Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
 }

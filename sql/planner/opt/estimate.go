@@ -389,84 +389,89 @@ func (o *optimizer) columnSelectivity(r *restriction) float64 {
 		return known.NullShare
 	case r.null:
 		return nullSelectivity
-	case !r.listed && known == nil && o.columnStatistics(r.column, countValues) != nil:
+	case known != nil:
+		operands := r.operands()
+		return r.share(known, func(i int) (types.Datum, bool) {
+			if k, ok := o.predictedValue(operands[i]); ok && (k.Value.Null || sameOrder(k.T, known.Type)) {
+				return k.Value, true
+			}
+			return types.Datum{}, false
+		})
+	case r.listed:
+		return math.Min(0.8, float64(len(r.equal))/math.Max(defaultDistinct, o.distinctOf(r.column)))
+	case o.columnStatistics(r.column, countValues) != nil:
 		// The histogram is withheld. Using an index for a wide range costs less than not using it for a narrow one.
 		return narrowSelectivity
-	case !r.listed && r.prefix:
-		return math.Max(minPrefixSelectivity, o.rangeSelectivity(known, r.low, r.high))
-	case !r.listed:
-		return o.rangeSelectivity(known, r.low, r.high)
 	}
-	selectivity, values := 0.0, r.equal[:min(len(r.equal), maxEstimated)]
-	for _, v := range values {
-		selectivity += o.valueSelectivity(r.column, known, v)
-	}
-	if len(r.equal) > len(values) {
-		selectivity *= float64(len(r.equal)) / float64(len(values))
-	}
-	if known == nil && len(r.equal) > 1 {
-		return math.Min(0.8, selectivity)
-	}
-	return math.Min(1, selectivity)
+	return r.defaultRangeShare()
 }
 
-// valueSelectivity estimates the selectivity of the condition column = value, for the column id. The parameter known
-// holds the column's statistics, or is nil if there are none.
-func (o *optimizer) valueSelectivity(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
-	if known == nil {
-		return 1 / math.Max(defaultDistinct, o.distinctOf(id))
+// operands returns the values with which a restriction compares its column. Lower bounds precede upper bounds.
+func (r *restriction) operands() []plan.Scalar {
+	if r.listed {
+		return r.equal
 	}
-	if k, ok := o.predictedValue(value); ok {
-		if k.Value.Null {
-			return 0
-		}
-		if sameOrder(k.T, known.Type) {
-			return known.Equal(k.Value)
-		}
+	list := make([]plan.Scalar, 0, len(r.low)+len(r.high))
+	for _, b := range slices.Concat(r.low, r.high) {
+		list = append(list, b.Value)
 	}
-	return known.EqualUnknown()
+	return list
 }
 
-// rangeSelectivity estimates the fraction of rows whose value in a column lies within all the lower and upper bounds.
-// The parameter known holds the column's statistics, or is nil if there are none.
-func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan.Bound) float64 {
-	if known == nil {
-		switch {
-		case len(low) > 0 && len(high) > 0:
-			return twoBoundsSelectivity
-		default:
-			return oneBoundSelectivity
+// share estimates the selectivity of a list or a range from the statistics of its column. value returns one of the
+// first maxEstimated operands, or false if that is unknown.
+func (r *restriction) share(known *statistics.Column, value func(operand int) (types.Datum, bool)) (share float64) {
+	if !r.listed {
+		return r.rangeShare(known, value)
+	}
+	estimated := min(len(r.equal), maxEstimated)
+	for i := range estimated {
+		if d, ok := value(i); !ok {
+			share += known.EqualUnknown()
+		} else if !d.Null {
+			share += known.Equal(d)
 		}
 	}
+	return math.Min(1, share*float64(len(r.equal))/float64(max(1, estimated)))
+}
+
+// defaultRangeShare is the selectivity of a range without statistics.
+func (r *restriction) defaultRangeShare() float64 {
+	if len(r.low) > 0 && len(r.high) > 0 {
+		return twoBoundsSelectivity
+	}
+	return oneBoundSelectivity
+}
+
+func (r *restriction) rangeShare(known *statistics.Column, value func(operand int) (types.Datum, bool)) float64 {
 	from, to, unknown := 0.0, 1-known.NullShare, 0
-	for _, b := range low {
-		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
-			from = math.Max(from, known.Below(k.Value, !b.Inclusive))
-		} else {
+	for i := range min(len(r.low)+len(r.high), maxEstimated) {
+		switch d, ok := value(i); {
+		case !ok || d.Null:
 			unknown++
+		case i < len(r.low):
+			from = math.Max(from, known.Below(d, !r.low[i].Inclusive))
+		default:
+			to = math.Min(to, known.Below(d, r.high[i-len(r.low)].Inclusive))
 		}
 	}
-	for _, b := range high {
-		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
-			to = math.Min(to, known.Below(k.Value, b.Inclusive))
-		} else {
-			unknown++
-		}
-	}
-	selectivity := to - from
+	share := to - from
 	switch {
 	case unknown == 1:
-		selectivity *= oneBoundSelectivity
-	case unknown > 1 && len(low) > 0 && len(high) > 0:
-		selectivity *= narrowSelectivity
+		share *= oneBoundSelectivity
+	case unknown > 1 && len(r.low) > 0 && len(r.high) > 0:
+		share *= narrowSelectivity
 	case unknown > 1:
-		selectivity *= twoBoundsSelectivity
+		share *= twoBoundsSelectivity
 	}
-	if len(known.Bounds) == 0 && selectivity > 0 { // All values are known.
-		return selectivity
+	if r.prefix {
+		share = math.Max(share, minPrefixSelectivity)
+	}
+	if len(known.Bounds) == 0 { // All values are known.
+		return math.Max(0, share)
 	}
 	// Never estimate zero, because a histogram cannot distinguish an empty range from one with few rows.
-	return math.Max(selectivity, known.EqualUnknown()/2)
+	return math.Max(share, known.EqualUnknown()/2)
 }
 
 // conditionSelectivity estimates the selectivity of a condition that is not a restriction of one column.
@@ -607,7 +612,7 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 				r.high = []*plan.Bound{s.High}
 			}
 			if r.column == 0 {
-				selectivity *= o.rangeSelectivity(nil, r.low, r.high)
+				selectivity *= r.defaultRangeShare()
 			} else {
 				restrictions = append(restrictions, r)
 			}

@@ -143,10 +143,22 @@ func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar)
 		}
 	}
 	if len(rest) == len(on) {
-		// Without an equality, each of the r right rows is an independent chance of a match.
-		return math.Min(0.9, math.Max(0.1, r*o.selectivity(on)))
+		// Without statistics for both sides, each of the r right rows is an independent chance of a match.
+		least := 0.1
+		if slices.ContainsFunc(on, func(c plan.Scalar) bool { return o.equatesColumnOf(c, outer) }) {
+			least = 0
+		}
+		return math.Min(0.9, math.Max(least, r*o.selectivity(on)))
 	}
 	return math.Min(1, selectivity*math.Max(0.1, math.Sqrt(o.selectivity(rest))))
+}
+
+// equatesColumnOf reports whether c is an equality with a table column that is in a set.
+func (o *optimizer) equatesColumnOf(c plan.Scalar, set plan.ColumnSet) bool {
+	call, ok := c.(*plan.Call)
+	return ok && call.Function.IsEquality() && slices.ContainsFunc(call.Arguments, func(s plan.Scalar) bool {
+		return o.tableColumn(s) != 0 && set.Has(o.tableColumn(s))
+	})
 }
 
 // distinctAmong estimates the number of distinct combinations of columns among the given number of rows from input.

@@ -90,7 +90,8 @@ func (o *optimizer) estimateRows(g *group) float64 {
 func (o *optimizer) leafRows(n plan.Node) float64 {
 	switch x := n.(type) {
 	case *plan.Scan:
-		return o.withFoundRows(o.scanRows(x), x)
+		// With less than one row, the joins above would look free. Their plan matters only if there is a row.
+		return o.withFoundRows(math.Max(1, o.scanRows(x)), x)
 	case *plan.VirtualScan:
 		return math.Max(1, virtualRows*o.selectivity(x.Filter))
 	case *plan.Values:
@@ -100,13 +101,25 @@ func (o *optimizer) leafRows(n plan.Node) float64 {
 	case *plan.CTEScan:
 		return o.cteRows[x.CTE]
 	case *plan.WorkScan:
-		return cmp.Or(x.Work.Rows, 100)
+		return cmp.Or(x.Work.Rows, o.workRows[x.Work], maxWorkRows)
 	case *plan.Input:
 		if x.Rows > 0 {
 			return x.Rows
 		}
 	}
 	return defaultRows
+}
+
+// maxWorkRows limits the rows for which the step of a recursion is planned. It runs an unknown number of times, so it
+// had better look up its rows than read a whole table.
+const maxWorkRows = 100
+
+// noteInitialRows estimates the rows of a recursion's steps from those of its initial query.
+func (o *optimizer) noteInitialRows(x *plan.RecursiveUnion, initial *group) {
+	if o.workRows == nil {
+		o.workRows = map[*plan.WorkTable]float64{}
+	}
+	o.workRows[x.Work] = math.Min(maxWorkRows, 10*o.rowsOf(initial))
 }
 
 // setRows estimates the number of rows that set-returning functions yield in lockstep.
@@ -117,6 +130,9 @@ func (o *optimizer) setRows(sets []plan.SetItem) float64 {
 			continue
 		}
 		n := 100.0
+		if s.Function.Meaning == types.ArrayElements {
+			n = o.arrayLength(s.Arguments[0], maxAssumedElements)
+		}
 		if s.Function.Meaning == types.IntegerSeries {
 			low, ok := s.Arguments[0].(*plan.Constant)
 			high, ok2 := s.Arguments[1].(*plan.Constant)

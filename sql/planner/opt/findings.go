@@ -11,33 +11,70 @@ import (
 // (Stillger et al., VLDB 2001). The costs of accesses are corrected besides the numbers of rows, because a plan can
 // also go wrong by not stopping as early as expected.
 
-// An execution is misestimated if it reads at least minMisestimatedPairs, and misestimatedFactor times as many as its
-// whole estimated cost would allow.
-const minMisestimatedPairs, misestimatedFactor = 1000, 4
+// An execution is misestimated if it reads at least minMisestimatedPairs, and either its work is misestimatedFactor
+// times its whole estimated cost, or it sorts missedLimitFactor times the estimated rows for a LIMIT. With so many rows,
+// a plan that stops early would have been cheaper than it seemed.
+const minMisestimatedPairs, misestimatedFactor, missedLimitFactor = 1000, 4, 10
 
-// IsMisestimated reports whether an execution of p that has read so many pairs did far more work than estimated. Given
-// exec.Query.Work instead, it tells whether FindingsOf is worth calling.
-func IsMisestimated(p *plan.Plan, pairs int64) bool {
-	return pairs >= minMisestimatedPairs && float64(pairs) > misestimatedFactor*p.Root.Estimated().Cost
+// MayBeMisestimated reports whether FindingsOf is worth calling for an execution with the given exec.Query.Work.
+func MayBeMisestimated(work int64) bool { return work >= minMisestimatedPairs }
+
+// isMisestimated reports whether an execution went far worse than estimated.
+func isMisestimated(p *plan.Plan, nodes []plan.Observed, work int64) bool {
+	observed := make(map[plan.Node]plan.Observed, len(nodes))
+	for _, n := range nodes {
+		observed[n.Node] = n
+	}
+	expected := p.Root.Estimated().Cost
+	for _, n := range nodes {
+		switch x := n.Node.(type) {
+		case *plan.Hedge: // Using the fallback is a part of the plan.
+			expected += x.Budget + x.Fallback.Estimated().Cost
+		case *plan.Sort:
+			rows := observed[x.Input].Rows / max(1, n.Loops)
+			if x.Limit > 0 && rows >= minMisestimatedPairs && float64(rows) > missedLimitFactor*x.Rows {
+				return true
+			}
+		}
+		expected += subqueryCost(n.Node, observed)
+	}
+	return float64(work) > misestimatedFactor*expected
 }
 
-// FindingsOf explains a misestimated execution of p. unexpected has, for each table involved, the smallest number of
-// its rows that could account for a finding. Both are nil if the nodes of the plan are not to blame, as when a foreign
-// key has done the reading.
+// subqueryCost returns the estimated cost of the runs of a node's subqueries, which that of the node leaves out.
+func subqueryCost(n plan.Node, observed map[plan.Node]plan.Observed) (cost float64) {
+	rows := n.Estimated().Rows
+	for _, in := range n.Inputs() {
+		rows = max(rows, in.Estimated().Rows)
+	}
+	plan.VisitNodeScalars(n, func(s plan.Scalar) {
+		plan.AnyScalar(s, func(s plan.Scalar) bool {
+			if q, ok := s.(*plan.Subquery); ok {
+				e, need := q.Query.Estimated(), needOf(q, q.Query.Estimated().Rows)
+				cost += min(float64(observed[q.Query].Loops), max(1, rows)) * need.costOf(e.Startup, e.Cost)
+			}
+			return false
+		})
+	})
+	return cost
+}
+
+// FindingsOf explains an execution of p that was misestimated. unexpected has, for each table involved, the smallest
+// number of its rows that could account for a finding. Both are nil if the execution went well, or if the nodes of the
+// plan are not to blame, as when a foreign key has done the reading.
 func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpected map[catalog.ID]int64) {
-	var total, allowed int64
+	var total, work int64
+	for _, n := range nodes {
+		total, work = total+n.Pairs, work+n.Work
+	}
+	if total < minMisestimatedPairs || !isMisestimated(p, nodes, work) {
+		return nil, nil
+	}
 	fetched := map[plan.Node]int64{} // by the input of an IndexJoin
 	for _, n := range nodes {
-		total += n.Pairs
-		switch x := n.Node.(type) {
-		case *plan.IndexJoin:
-			fetched[x.Input] = n.Pairs
-		case *plan.Hedge: // Using the fallback is a part of the plan.
-			allowed += int64(misestimatedFactor * min(x.Budget+x.Fallback.Estimated().Cost, math.MaxInt32))
+		if x, ok := n.Node.(*plan.IndexJoin); ok {
+			fetched[x.Input] = n.Work
 		}
-	}
-	if !IsMisestimated(p, total-allowed) {
-		return nil, nil
 	}
 	f := &plan.Findings{Rows: map[plan.RelationSet]float64{}, Costs: map[plan.AccessKey]float64{}}
 	unexpected = map[catalog.ID]int64{}
@@ -47,14 +84,10 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 		}
 	}
 	for _, n := range nodes {
-		rows, isFetched := fetched[n.Node]
+		fetching, isFetched := fetched[n.Node]
 		key := accessKeyOf(n.Node)
-		if key.Table != 0 && (n.Pairs+rows)*misestimatedFactor >= total {
-			cost := float64(n.Pairs) + float64(rows)*lookupCost
-			if key.Outer != 0 {
-				cost += float64(n.Pairs) * lookupCost
-			}
-			f.Costs[key] += cost
+		if key.Table != 0 && (n.Work+fetching)*misestimatedFactor >= work {
+			f.Costs[key] += float64(n.Work + fetching)
 			blame(key.Table, n.Pairs)
 		}
 		if isFetched || !yieldsRelations(n.Node) || n.Loops != 1 || n.Rows < int64(n.Node.Estimated().Rows) {

@@ -77,7 +77,7 @@ func (o *optimizer) addSingleBitmaps(c *candidates, g *group, scan *plan.Scan, c
 
 // addHintedJoins adds merge joins that sort both inputs and nested loops over equalities, in both directions.
 func (o *optimizer) addHintedJoins(c *candidates, g *group) {
-	for _, p := range g.pairs {
+	for p := range c.pairsOf(g) {
 		o.addMergeJoins(c, g, p)
 		o.addNestedLoop(c, g, p)
 		if p.kind == plan.Inner {

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -24,6 +25,7 @@ type joinGraph struct {
 	relations []*group
 	outputs   []plan.ColumnSet
 	edges     []joinEdge
+	filters   []joinFilter
 	// leaves has the relations that hints can name within each of relations. It is nil without hints.
 	leaves []leafSet
 }
@@ -44,6 +46,13 @@ type joinEdge struct {
 	// total eligibility set (TES).
 	eligible relationSet
 	rules    []conflictRule
+}
+
+// joinFilter is a condition on the result of an outer join, such as WHERE b.deleted IS NULL after a LEFT JOIN b. It
+// applies to the first join that has all the relations in needs.
+type joinFilter struct {
+	condition plan.Scalar
+	needs     relationSet
 }
 
 // conflictRule restricts the join orders in which an edge can be applied. If the relations being joined include at
@@ -67,6 +76,10 @@ func relationsIn(n plan.Node, limit int) int {
 			l := relationsIn(x.Left, limit-1)
 			return l + relationsIn(x.Right, limit-l)
 		}
+	case *plan.Filter:
+		if filtersOuterJoin(x) {
+			return relationsIn(x.Input, limit)
+		}
 	case *plan.JoinGroup:
 		total := 0
 		for _, in := range x.Members {
@@ -79,8 +92,8 @@ func relationsIn(n plan.Node, limit int) int {
 
 // add adds the join tree n to the graph and returns the set of its relations. The parameter room is the maximum number
 // of relations that it may add. A subtree with too many relations becomes a single relation, whose join order is
-// planned separately.
-func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
+// planned separately. isKept is set if a condition on n could also be checked on the result of the whole graph.
+func (g *joinGraph) add(o *optimizer, n plan.Node, room int, isKept bool) relationSet {
 	fits := relationsIn(n, room+1) <= room
 	switch x := n.(type) {
 	case *plan.Join:
@@ -88,15 +101,16 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 			break
 		}
 		var left, right relationSet
+		keepsLeft, keepsRight := isKept && x.Kind != plan.Full && x.Kind != plan.Right, isKept && x.Kind == plan.Inner
 		switch {
 		case fits:
-			left, right = g.add(o, x.Left, room), g.add(o, x.Right, room)
+			left, right = g.add(o, x.Left, room, keepsLeft), g.add(o, x.Right, room, keepsRight)
 		case relationsIn(x.Left, room) > relationsIn(x.Right, room):
 			left = g.addRelation(o, x.Left)
-			right = g.add(o, x.Right, room-1)
+			right = g.add(o, x.Right, room-1, keepsRight)
 		default:
 			right = g.addRelation(o, x.Right)
-			left = g.add(o, x.Left, room-1)
+			left = g.add(o, x.Left, room-1, keepsLeft)
 		}
 		g.connect(joinEdge{
 			kind: x.Kind, nullAware: x.NullAware, conditions: g.conditions(o, x.On), left: left, right: right,
@@ -105,10 +119,53 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 		return left | right
 	case *plan.JoinGroup:
 		if fits || len(g.relations) == 0 {
-			return g.addInner(o, x, fits, room)
+			return g.addInner(o, x, fits, room, isKept)
+		}
+	case *plan.Filter:
+		if fits && isKept && filtersOuterJoin(x) && o.Apply(plan.PushConditions) {
+			set := g.add(o, x.Input, room, true)
+			for _, c := range x.Conditions {
+				g.addFilter(c, set)
+			}
+			return set
 		}
 	}
 	return g.addRelation(o, n)
+}
+
+// filtersOuterJoin reports whether the input of x is an outer join, and its conditions may move among other joins.
+func filtersOuterJoin(x *plan.Filter) bool {
+	j, ok := x.Input.(*plan.Join)
+	return ok && j.Kind == plan.Left && !j.Lateral && !slices.ContainsFunc(x.Conditions, func(c plan.Scalar) bool {
+		return plan.HasSubquery(c) || plan.IsVolatile(c) || isRowSecurityCheck(c)
+	})
+}
+
+// addFilter adds a condition on the join of a set. It must wait for each outer join that can make its columns NULL.
+func (g *joinGraph) addFilter(c plan.Scalar, set relationSet) {
+	needs := g.relationsOf(c)
+	for known := relationSet(0); known != needs; {
+		known = needs
+		for i := range g.edges {
+			if e := &g.edges[i]; needs&e.extended() != 0 {
+				needs |= e.eligible
+			}
+		}
+	}
+	if bits.OnesCount64(uint64(needs)) < 2 { // No join would be the first.
+		needs = set
+	}
+	g.filters = append(g.filters, joinFilter{c, needs})
+}
+
+// filtersAfter returns the conditions that apply to the result of joining two sets.
+func (g *joinGraph) filtersAfter(a, b relationSet) (conditions []plan.Scalar) {
+	for _, f := range g.filters {
+		if f.needs.within(a|b) && !f.needs.within(a) && !f.needs.within(b) {
+			conditions = append(conditions, f.condition)
+		}
+	}
+	return conditions
 }
 
 func (g *joinGraph) addRelation(o *optimizer, n plan.Node) relationSet {
@@ -155,11 +212,11 @@ func (g *joinGraph) conditions(o *optimizer, on []plan.Scalar) []joinCondition {
 
 // addInner adds a group of inner joins as if it were a left-deep tree. Each condition belongs to the first join at
 // which all of its relations are available. One that connects no two members belongs to the last join.
-func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room int) relationSet {
+func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room int, isKept bool) relationSet {
 	sets := make([]relationSet, len(x.Members))
 	for i, in := range x.Members {
 		if fits {
-			sets[i] = g.add(o, in, room)
+			sets[i] = g.add(o, in, room, isKept)
 		} else {
 			sets[i] = g.addRelation(o, in)
 		}
@@ -292,6 +349,17 @@ func (g *joinGraph) associative(a, b *joinEdge) bool {
 		})
 	}
 	return false
+}
+
+// extended returns the relations whose columns the join makes NULL for a row without a match.
+func (e *joinEdge) extended() (set relationSet) {
+	if e.kind == plan.Left || e.kind == plan.Full {
+		set |= e.right
+	}
+	if e.kind == plan.Right || e.kind == plan.Full {
+		set |= e.left
+	}
+	return set
 }
 
 // holds reports whether a set of joined relations satisfies the edge's conflict rules.

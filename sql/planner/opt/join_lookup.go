@@ -16,10 +16,32 @@ func (o *optimizer) addLookupJoins(c *candidates, g *group, p *joinPair) {
 		slices.ContainsFunc(p.on, hasVolatileSubquery) {
 		return
 	}
-	if len(c.order) > 0 && p.left.hasKeys(c.order) {
-		o.addLookupJoinsFrom(c, g, p, o.best(p.left, c.required))
+	if left := o.orderedLeft(c, p); left != nil {
+		o.addLookupJoinsFrom(c, g, p, left)
 	}
 	o.addLookupJoinsFrom(c, g, p, o.best(p.left, required{fraction: c.fraction}))
+}
+
+// orderedLeft returns a plan for the left input of a join in the required order, or nil. Below a LIMIT, the first keys
+// of that order will do, or columns that joins equate with them, because an incremental sort completes it.
+func (o *optimizer) orderedLeft(c *candidates, p *joinPair) plan.Node {
+	order := c.order
+	if !p.left.hasKeys(order) {
+		order = nil
+		columns := p.left.Output()
+		for _, k := range c.order {
+			at := slices.IndexFunc(columns, func(id plan.ColumnID) bool { return o.equals.same(id, k.ID) })
+			if at < 0 || c.fraction == 1 {
+				break
+			}
+			k.ID = columns[at]
+			order = append(order, k)
+		}
+	}
+	if len(order) == 0 {
+		return nil
+	}
+	return o.best(p.left, required{order: order, fraction: c.fraction})
 }
 
 func hasVolatileSubquery(s plan.Scalar) bool {
@@ -37,18 +59,16 @@ func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, lef
 		return
 	}
 	for _, ix := range o.indexesFor(scan, scan.Filter) {
-		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows, len(c.order) > 0 && c.fraction < 1); n != nil {
+		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows); n != nil {
 			c.add(n)
 		}
 	}
 }
 
 // lookupBy builds a lookup join from the input left into the index ix, and gives it the estimated row count rows. It
-// returns nil unless the conditions equate a leading key column of the index with a value from the left input. If
-// forOrder is set, a constant unique key will do too, because no other join with that row keeps the left input's order.
+// returns nil unless the conditions equate a leading key column of the index with a value from the left input.
 func (o *optimizer) lookupBy(
 	kind plan.JoinKind, left plan.Node, scan *plan.Scan, ix *catalog.Index, on []plan.Scalar, rows float64,
-	forOrder bool,
 ) plan.Node {
 	outer := plan.ColumnSetOf(left.Output()...)
 	conditions := append(slices.Clone(on), scan.Filter...)
@@ -83,10 +103,10 @@ func (o *optimizer) lookupBy(
 		joined = joined || plan.ColumnsOf(value).Intersects(outer)
 		j.Equal = append(j.Equal, value)
 	}
-	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
-	if !joined && !(forOrder && j.Unique) {
+	if !joined {
 		return nil
 	}
+	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
 	var rest []plan.Scalar
 	for i, c := range conditions {
 		if !used[i] {

@@ -4,19 +4,22 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // addJoins adds the candidates for every join order and join method of a group.
 func (o *optimizer) addJoins(c *candidates, g *group) {
-	for _, p := range g.pairs {
+	for p := range c.pairsOf(g) {
 		o.addLookupJoins(c, g, p)
+		o.addJoinWithOneRow(c, g, p)
 		o.addVirtualLookupJoin(c, g, p)
 		o.addHashJoin(c, g, p, p.kind)
 		switch p.kind {
 		case plan.Inner:
 			o.addLookupJoins(c, g, p.swapped())
+			o.addJoinWithOneRow(c, g, p.swapped())
 			o.addVirtualLookupJoin(c, g, p.swapped())
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 			_, isUnion := unprojected(p.left.node).(*plan.SetOperation)
@@ -191,14 +194,28 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
-	kind := p.kind
 	if len(p.on) == 0 {
-		right = o.bestOfMatches(p.right, kind)
+		right = o.bestOfMatches(p.right, p.kind)
 	}
-	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 &&
+	if l, r := left.Estimated(), right.Estimated(); p.kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 &&
 		!c.forced {
 		left, right = right, left
 	}
+	o.addNestedLoopOf(c, g, p, left, right, false)
+}
+
+// addJoinWithOneRow adds a nested loop that provides the required order, if the right input has at most one row.
+func (o *optimizer) addJoinWithOneRow(c *candidates, g *group, p *joinPair) {
+	if len(c.order) == 0 || p.kind == plan.Full || p.right.node == nil || !o.IsUnique(p.right.node, plan.ColumnSet{}) {
+		return
+	}
+	if left := o.orderedLeft(c, p); left != nil {
+		o.addNestedLoopOf(c, g, p, left, o.best(p.right, allRowsAnyOrder), true)
+	}
+}
+
+// addNestedLoopOf adds the nested loop over two given plans.
+func (o *optimizer) addNestedLoopOf(c *candidates, g *group, p *joinPair, left, right plan.Node, singleRight bool) {
 	l, r := left.Estimated(), right.Estimated()
 	penalty := o.penalty(plan.NestedLoops)
 	startup := penalty + l.Startup + r.Cost
@@ -206,7 +223,10 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 	if c.cannotWin(startup, total) {
 		return
 	}
-	j := &plan.Join{Kind: kind, Method: plan.NestedLoop, Left: left, Right: right, On: p.on, NullAware: p.nullAware}
+	j := &plan.Join{
+		Kind: p.kind, Method: plan.NestedLoop, Left: left, Right: right, On: p.on, NullAware: p.nullAware,
+		SingleRight: singleRight,
+	}
 	c.add(costed(j, g.rows, startup, total))
 }
 
@@ -296,10 +316,11 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 }
 
 // joinCanUseRange reports whether the right input is a table in whose indexes a join condition can find rows, although
-// a lookup join cannot use it: a range, an OR, or a comparison with the elements of an array.
+// a lookup join cannot use it: a range, an OR, or a comparison with the elements of an array. That may also be a
+// condition on the table alone, for the key column after the joined ones.
 func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 	scan, ok := p.right.node.(*plan.Scan)
-	if !ok || p.kind == plan.Right || len(p.rest) == 0 || slices.ContainsFunc(p.on, plan.HasSubquery) ||
+	if !ok || p.kind == plan.Right || len(p.rest)+len(scan.Filter) == 0 || slices.ContainsFunc(p.on, plan.HasSubquery) ||
 		slices.ContainsFunc(p.on, plan.IsVolatile) || !rerunnable(scan) {
 		return false
 	}
@@ -319,8 +340,20 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 		return k != nil && o.isIndexed(k.column)
 	}
 	// The bounds are evaluated for every left row, so they must not be ones that another condition guards.
-	return slices.ContainsFunc(p.rest, finds) && !slices.ContainsFunc(p.rest, func(c plan.Scalar) bool {
-		return !plan.ColumnsOf(c).Intersects(own)
+	isGuarded := slices.ContainsFunc(p.rest, func(c plan.Scalar) bool { return !plan.ColumnsOf(c).Intersects(own) })
+	return !isGuarded && (slices.ContainsFunc(p.rest, finds) || o.narrowsLookups(scan, p.on))
+}
+
+// narrowsLookups reports whether an index begins with columns that the conditions of a join fix, and continues with one
+// for which the scan has a range or a list, as in tenant = t.id AND created > $1.
+func (o *optimizer) narrowsLookups(scan *plan.Scan, on []plan.Scalar) bool {
+	return len(scan.Filter) > 0 && slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
+		if len(ix.Columns) < 2 {
+			return false
+		}
+		conditions := slices.Concat(on, scan.Filter)
+		p := o.pathFor(scan, ix, conditions, o.constraintsOf(scan.Columns, conditions))
+		return p.columns > p.equal && slices.Contains(p.used[:len(on)], true)
 	})
 }
 
@@ -354,8 +387,7 @@ func (o *optimizer) bestOfMatches(matching *group, kind plan.JoinKind) plan.Node
 		return right
 	}
 	e := right.Estimated()
-	first := &plan.Limit{Input: limitScan(right, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
-	return costed(first, 1, e.Startup, need.costOf(e.Startup, e.Cost))
+	return costed(firstRowOf(limitScan(right, 1)), 1, e.Startup, need.costOf(e.Startup, e.Cost))
 }
 
 // maxReplanning limits how deeply calls of addParameterizedJoin can nest. Each level multiplies the planning time of

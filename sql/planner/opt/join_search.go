@@ -22,13 +22,15 @@ type joinPair struct {
 	// equalLeft and equalRight are the operands of the equalities in on that a hash or merge join can use. rest are the
 	// other conditions.
 	equalLeft, equalRight, rest []plan.Scalar
+	// after are the conditions on the result of the join. See candidates.pairsOf.
+	after []plan.Scalar
 }
 
 // joinedGroup adds a join tree to the memo, with a group for each subset of its relations that the search considers. It
 // returns the group of the whole tree.
 func (o *optimizer) joinedGroup(n plan.Node) *group {
 	g := &joinGraph{}
-	all := g.add(o, n, maxRelations)
+	all := g.add(o, n, maxRelations, true)
 	if len(g.relations) == 1 {
 		return g.relations[0]
 	}
@@ -66,7 +68,7 @@ func (g *joinGraph) pair(o *optimizer, to, left, right *group, a, b relationSet)
 // join is like pair, but applies the given edges without checking them.
 func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet, edges []*joinEdge) *group {
 	p := &joinPair{kind: edges[0].kind, nullAware: edges[0].nullAware, left: left, right: right}
-	p.rightTree = right.node
+	p.rightTree, p.after = right.node, cheapestFirst(g.filtersAfter(a, b))
 	if right.node == nil && p.kind != plan.Inner && edges[0].right == b {
 		p.rightTree = edges[0].rightTree
 	}
@@ -88,15 +90,24 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 		}
 	}
 	p.on, p.rest = cheapestFirst(p.on), cheapestFirst(p.rest)
+	// Findings about a part of the set are visible only from the pairs that have that part as an input.
+	if to != nil && o.options.Findings != nil {
+		to.rows = max(to.rows, g.rowsOf(o, p, a|b))
+	}
 	if to == nil {
-		to = &group{rows: o.joinRows(p.kind, o.counted(left), o.counted(right), p.on), output: left.columns().Clone()}
-		to.rows = g.correctRows(o, a|b, o.withFoundRows(to.rows, left, right))
+		to = &group{rows: g.rowsOf(o, p, a|b), output: left.columns().Clone()}
 		if p.kind != plan.Semi && p.kind != plan.Anti {
 			to.output.Union(right.columns())
 		}
 	}
 	to.pairs = append(to.pairs, p)
 	return to
+}
+
+// rowsOf estimates the rows of a set of relations from one way to join them.
+func (g *joinGraph) rowsOf(o *optimizer, p *joinPair, set relationSet) float64 {
+	rows := o.joinRows(p.kind, o.counted(p.left), o.counted(p.right), p.on) * o.selectivity(p.after)
+	return g.correctRows(o, set, o.withFoundRows(rows, p.left, p.right))
 }
 
 // isImplied reports whether edges[k], one of the equalities that connect the two inputs of a join, is made redundant by

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"iter"
 	"math"
 	"slices"
 
@@ -71,6 +72,14 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		return &group{node: n, rows: -1}
 	case *plan.VirtualScan:
 		return &group{node: n, rows: -1}
+	case *plan.Aggregate:
+		if len(x.GroupBy) > 0 && len(x.Aggregates)+len(x.GroupingSets) == 0 && o.hasOneGroup(x.Input, x.GroupBy) {
+			return o.groupOf(firstRowOf(x.Input))
+		}
+	case *plan.DistinctRows:
+		if o.hasOneGroup(x.Input, x.On) {
+			return o.groupOf(firstRowOf(x.Input))
+		}
 	case *plan.With:
 		// Plan the CTEs first, because the estimates of their scans need their row counts.
 		with := &plan.With{CTEs: slices.Clone(x.CTEs), Input: x.Input}
@@ -83,6 +92,9 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 	g.inputs = g.firstInput[:0]
 	g.node = plan.MapNode(n, func(in plan.Node) plan.Node {
 		g.inputs = append(g.inputs, o.groupOf(in))
+		if x, ok := n.(*plan.RecursiveUnion); ok && len(g.inputs) == 1 {
+			o.noteInitialRows(x, g.inputs[0])
+		}
 		return in
 	}, o.planScalar)
 	return g
@@ -136,6 +148,21 @@ type candidates struct {
 	// violations is the result of optimizer.violations for plan. forced is set within lastResort.
 	violations int
 	forced     bool
+	// after are conditions that add puts on top of each candidate.
+	after []plan.Scalar
+}
+
+// pairsOf yields the ways to join the relations of g. Candidates that are added meanwhile get the way's last conditions.
+func (c *candidates) pairsOf(g *group) iter.Seq[*joinPair] {
+	return func(yield func(*joinPair) bool) {
+		for _, p := range g.pairs {
+			c.after = p.after
+			if !yield(p) {
+				break
+			}
+		}
+		c.after = nil
+	}
 }
 
 // costOf returns the cost of reading the required fraction of a plan's rows.
@@ -153,6 +180,10 @@ func (c *candidates) cannotWin(startup, total float64) bool {
 // so far.
 func (c *candidates) add(n plan.Node) {
 	c.o.Poll()
+	if len(c.after) > 0 {
+		e := n.Estimated()
+		n = costed(&plan.Filter{Input: n, Conditions: c.after}, e.Rows, e.Startup, e.Cost)
+	}
 	if len(c.order) > 0 {
 		n = c.o.sorted(n, c.order, c.fraction)
 	}

@@ -108,8 +108,9 @@ type optimizer struct {
 	// statistics has an entry for each scanned table that has statistics.
 	statistics  map[catalog.ID]*statistics.Table
 	expressions []analyzedExpression
-	// cteRows has the estimated row count of each CTE that has been planned.
-	cteRows map[*plan.CTE]float64
+	// cteRows has the estimated row count of each CTE that has been planned, and workRows that of each recursion's step.
+	cteRows  map[*plan.CTE]float64
+	workRows map[*plan.WorkTable]float64
 	// hierarchySizes caches the results of hierarchySize.
 	hierarchySizes map[catalog.ID]float64
 	// assumed holds the estimates that depend on parameters, and ofOneRow the columns of the scans that find one row.

@@ -24,12 +24,10 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.LookupJoin:
 		return o.provided(x.Input)
 	case *plan.Join:
-		// Only lateral joins and merge joins keep the order of the left input. Hash joins and other nested loops lose
-		// it if they spill to disk.
 		if x.BindsValues() {
 			return o.provided(x.Right)
 		}
-		if x.Lateral || (x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full) {
+		if x.KeepsOrder() && x.Kind != plan.Right && x.Kind != plan.Full {
 			return o.provided(x.Left)
 		}
 	case *plan.SetOperation:

@@ -138,11 +138,15 @@ func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
 func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	q := o.prune(o.push(o.normalizedQuery(e), nil), resultColumns(e))
 	g := o.groupOf(q)
-	need := allRowsAnyOrder
+	return o.best(g, needOf(e, o.rowsOf(g)))
+}
+
+// needOf returns the part of its query's rows that a subquery reads.
+func needOf(e *plan.Subquery, rows float64) required {
 	if e.Kind == plan.Exists {
-		need.fraction = fractionOf(1, o.rowsOf(g))
+		return required{fraction: fractionOf(1, rows)}
 	}
-	return o.best(g, need)
+	return allRowsAnyOrder
 }
 
 // addProject adds the candidate for a projection. It passes the required order on to the input if all of its columns
@@ -253,11 +257,6 @@ func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 		c.add(costed(&n, rows, startup, startup+rows*0.1))
 	}
 	addOver(o.best(g.inputs[0], allRowsAnyOrder))
-	if grouped && len(x.Aggregates) == 0 {
-		if first := o.firstOfOnlyGroup(g.inputs[0], x.GroupBy); first != nil {
-			addOver(first)
-		}
-	}
 	if grouped {
 		for _, order := range o.groupingOrders(g.inputs[0], x.GroupBy, c.order) {
 			addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
@@ -281,9 +280,6 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	}
 	in := o.best(g.inputs[0], allRowsAnyOrder)
 	addOver(in, x.Ordered || o.groupedTogether(in, x.On))
-	if first := o.firstOfOnlyGroup(g.inputs[0], x.On); first != nil {
-		addOver(first, true)
-	}
 	if x.Ordered {
 		addOver(o.best(g.inputs[0], required{fraction: c.fraction}), true)
 		return
@@ -291,16 +287,6 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
 		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
 	}
-}
-
-// firstOfOnlyGroup returns a plan for one row of a group if all of its rows are equal in some columns, or else nil.
-func (o *optimizer) firstOfOnlyGroup(in *group, columns []plan.ColumnID) plan.Node {
-	_, constants := o.provided(o.best(in, allRowsAnyOrder))
-	if !plan.ColumnSetOf(columns...).SubsetOf(constants) || in.node == nil || plan.NodeIsVolatile(in.node) ||
-		!o.Apply(plan.PushLimit) {
-		return nil
-	}
-	return o.bestOfMatches(in, plan.Semi)
 }
 
 // groupingOrders returns input orders in which the rows of each group are adjacent, and which the input provides
@@ -416,16 +402,12 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 	}
 	c.Columns = keepColumns(scan.Columns, withScalars(plan.ColumnsOf(value), c.Filter))
 	key := plan.OrderKey{ID: id, Descending: greatest, NullsFirst: greatest}
-	g := o.groupOf(rows)
-	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})
-	if _, sorts := in.(*plan.Sort); sorts {
+	first := o.best(o.groupOf(firstRowOf(&plan.Sort{Input: rows, Keys: []plan.OrderKey{key}})), allRowsAnyOrder)
+	if _, sorts := first.Inputs()[0].(*plan.Sort); sorts {
 		return nil
 	}
-	e := in.Estimated()
-	cost := e.Startup + (e.Cost-e.Startup)*fractionOf(1, e.Rows)
-	limit := &plan.Limit{Input: limitScan(in, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
-	costed(limit, 1, cost, cost)
-	return costed(&plan.Aggregate{Input: limit, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
+	cost := first.Estimated().Cost
+	return costed(&plan.Aggregate{Input: first, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 
 func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {

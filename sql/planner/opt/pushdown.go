@@ -286,7 +286,7 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 			used := plan.ColumnsOf(c)
 			return (notVolatile(c) || used.Intersects(left)) && !used.Intersects(right)
 		})
-		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+		toRight, on := plan.Partition(o.withLeftConstants(x, toLeft, right), func(c plan.Scalar) bool {
 			used := plan.ColumnsOf(c)
 			return (notVolatile(c) || used.Intersects(right)) && !used.Intersects(left)
 		})
@@ -299,15 +299,12 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 			above,
 		)
 	case plan.Semi, plan.Anti:
-		if x.Kind == plan.Semi && !x.Lateral &&
-			o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) &&
-			o.Apply(plan.SemiJoinAsInner) {
-			// With at most one match per row, a semi join is an inner join, which allows more join orders.
+		if o.isInnerJoin(x) {
 			return o.push(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On},
 				conditions)
 		}
 		toLeft, above := plan.Partition(conditions, notVolatile)
-		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+		toRight, on := plan.Partition(o.withLeftConstants(x, toLeft, right), func(c plan.Scalar) bool {
 			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left) && !plan.ColumnsOf(c).Empty()
 		})
 		if x.Kind == plan.Semi {
@@ -328,6 +325,42 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 	c := *x
 	c.Left, c.Right = o.push(x.Left, nil), o.push(x.Right, nil)
 	return plan.WithFilter(&c, conditions)
+}
+
+// isInnerJoin reports whether a JoinGroup can replace a join. With at most one match per row, a semi join is an inner
+// join, which allows more join orders.
+func (o *optimizer) isInnerJoin(x *plan.Join) bool {
+	if x.Lateral || x.Kind != plan.Semi {
+		return !x.Lateral && x.Kind == plan.Inner
+	}
+	return o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) &&
+		o.Apply(plan.SemiJoinAsInner)
+}
+
+// withLeftConstants returns the conditions of a left, semi or anti join whose left rows satisfy toLeft. If that has
+// a.tenant = $1, then b.tenant = a.tenant becomes b.tenant = $1, which the right input can check by itself.
+func (o *optimizer) withLeftConstants(x *plan.Join, toLeft []plan.Scalar, right plan.ColumnSet) []plan.Scalar {
+	on := x.On
+	for _, c := range toLeft {
+		k := plan.ParseEquality(c)
+		if k == nil || k.Right != nil || x.NullAware {
+			continue
+		}
+		for i, condition := range on {
+			e := plan.ParseEquality(condition)
+			if e == nil || e.Right == nil || e.Call.Arguments[0].Type().OID != k.Call.Arguments[0].Type().OID {
+				continue
+			}
+			columns := []plan.ColumnID{e.Left.ID, e.Right.ID}
+			if at := slices.Index(columns, k.Left.ID); at >= 0 && right.Has(columns[1-at]) &&
+				o.Apply(plan.CloseEqualities) {
+				on = slices.Clone(on)
+				arguments := []plan.Scalar{e.Call.Arguments[1-at], k.Call.Arguments[1]}
+				on[i] = &plan.Call{Function: k.Call.Function, Arguments: arguments, Operator: "="}
+			}
+		}
+	}
+	return on
 }
 
 // keptSideFirst turns a full join into a left join if a condition rejects the rows in which one side is NULL-extended.
@@ -449,7 +482,7 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 	flatten = func(n plan.Node) {
 		switch j := n.(type) {
 		case *plan.Join:
-			if j.Kind == plan.Inner && !j.Lateral {
+			if o.isInnerJoin(j) {
 				for _, c := range j.On {
 					all = plan.Conjuncts(c, all)
 				}
@@ -458,7 +491,7 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 				return
 			}
 		case *plan.Filter:
-			if in, ok := j.Input.(*plan.Join); ok && in.Kind == plan.Inner && !in.Lateral {
+			if in, ok := j.Input.(*plan.Join); ok && o.isInnerJoin(in) {
 				all = append(all, j.Conditions...)
 				flatten(in)
 				return

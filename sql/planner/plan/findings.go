@@ -7,10 +7,10 @@ import (
 )
 
 // Observed holds what a node has done in one execution. Rows is its output in all Loops, and Pairs is the number of
-// rows and index entries that it has read itself.
+// rows and index entries that it has read itself. Work is the cost of those reads, in rows of a scan.
 type Observed struct {
-	Node               Node
-	Rows, Loops, Pairs int64
+	Node                     Node
+	Rows, Loops, Pairs, Work int64
 }
 
 // RelationSet has bit n set for the RelationID n. It omits those above 63.

@@ -53,7 +53,13 @@ type Join struct {
 	On []Scalar
 	// Lateral is true if the right input refers to columns of the left input.
 	Lateral bool
+	// SingleRight is set for a nested loop whose right input has at most one row, which it reads first.
+	SingleRight bool
 }
+
+// KeepsOrder reports whether the left rows of a physical join stay in their order. Other joins lose it if they spill to
+// disk or run on several nodes.
+func (n *Join) KeepsOrder() bool { return n.Lateral || n.Method == Merge || n.SingleRight }
 
 // Output returns the left side's columns, then (unless Semi or Anti) the right side's.
 func (n *Join) Output() []ColumnID {

@@ -16,6 +16,7 @@ type ActualStats struct {
 // ReadStats describes the KV reads of one plan node.
 type ReadStats struct {
 	Pairs, Bytes int64         // key-value pairs read on any server, and their size
+	Work         int64         // the cost of the reads, in rows of a scan
 	NetworkBytes int64         // bytes sent between servers, in both directions
 	LockWait     time.Duration // time spent waiting for other transactions' locks
 	// Remote describes the work that was pushed down to the leaseholders, or is "" if there was none.

@@ -21,7 +21,7 @@ const (
 	// maxAttempts is the number of corrected plans that one trial runs.
 	maxAttempts = 3
 	// minGain is how many times less a plan must read to replace the best one so far.
-	minGain = 2
+	minGain = 1.5
 	// maxTrials is the number of sets of values whose trials are remembered.
 	maxTrials = 8
 	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
@@ -43,6 +43,8 @@ type Corrector struct {
 	// originalWork is what the execution that began general has read. spent is what the expensive executions of
 	// general have read since the original plan last ran.
 	originalWork, spent int64
+	// generalCost is the Cost of that execution.
+	generalCost float64
 }
 
 // New returns the Corrector for a plan that has so far gone as estimated in good executions.
@@ -62,6 +64,8 @@ type trial struct {
 type Execution struct {
 	// Values is a hash of the statement's constants and parameters.
 	Values uint64
+	// Cost is the estimate of its plan.
+	Cost float64
 	// Used is what Findings returned for it. Found is nil unless it was misestimated.
 	Used, Found *plan.Findings
 	// Work is the cost of its reads, in rows of a scan. Failed is set if it ended in an error, such as a timeout, and
@@ -70,14 +74,15 @@ type Execution struct {
 	Failed bool
 }
 
-// Findings returns those with which to plan an execution, or nil if it uses the original plan.
-func (c *Corrector) Findings(values uint64) *plan.Findings {
+// Findings returns those with which to plan an execution, or nil if it uses the original plan. cost is the estimate of
+// that plan for the values. A correction for all values applies only if it was found for a similar estimate.
+func (c *Corrector) Findings(values uint64, cost float64) *plan.Findings {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if t := c.ownTrial(values); t != nil {
 		return t.current
 	}
-	if c.general != nil && c.spent < probeFactor*c.originalWork {
+	if c.general != nil && c.spent < probeFactor*c.originalWork && plan.SimilarRows(cost, c.generalCost) {
 		return c.general.current
 	}
 	return nil
@@ -138,7 +143,7 @@ func (c *Corrector) begin(e Execution) {
 	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
 	c.bad, c.spent = c.bad+1, 0
 	if c.general == nil && c.bad >= minBadValues && c.bad >= minBadRatio*c.good {
-		c.general, c.originalWork = new(t), e.Work
+		c.general, c.originalWork, c.generalCost = new(t), e.Work, e.Cost
 	}
 }
 
@@ -147,7 +152,7 @@ func (t *trial) judge(e Execution) {
 	if t.settled || e.Used != t.current {
 		return
 	}
-	if !e.Failed && e.Work <= t.bestWork/minGain {
+	if !e.Failed && minGain*float64(e.Work) <= float64(t.bestWork) {
 		t.best, t.bestWork = e.Used, e.Work
 	}
 	t.attempts++

@@ -15,8 +15,9 @@ import (
 
 // TestScripts runs the scripts in testdata. Each command has a Corrector of its own, and a line for each execution:
 //
-//	VALUES WORK [misestimated] [failed]
+//	VALUES WORK [misestimated] [failed] [costly]
 //
+// costly stands for a much higher estimate.
 // The argument good=N gives the number of earlier executions that went well. The output names the plan that each
 // execution has used. A corrected one is named after the executions that have contributed to its findings.
 func TestScripts(t *testing.T) {
@@ -32,9 +33,13 @@ func TestScripts(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				values := uint64(words[0][0])
+				values, cost := uint64(words[0][0]), 100.0
+				if slices.Contains(words, "costly") {
+					cost = 10_000
+				}
 				e := correction.Execution{
-					Values: values, Used: c.Findings(values), Work: work, Failed: slices.Contains(words, "failed"),
+					Values: values, Used: c.Findings(values, cost), Work: work, Cost: cost,
+					Failed: slices.Contains(words, "failed"),
 				}
 				if slices.Contains(words, "misestimated") {
 					e.Found = &plan.Findings{Rows: map[plan.RelationSet]float64{plan.RelationSet(i + 1): 1}}

@@ -91,6 +91,7 @@ func (o *Observer) Measuring() bool { return o.statement != nil }
 // UsePlan records the plan of the observed statement.
 func (o *Observer) UsePlan(c *planning.Cached) {
 	o.Plan, o.execution.Corrects, o.execution.Advice = c.Plan, c.Corrects(), c.Advice
+	o.execution.Family = c.Family
 }
 
 // NoteMisestimated records that a plan has read far more than estimated, if it is that of the observed statement.

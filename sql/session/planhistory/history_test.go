@@ -13,6 +13,8 @@ func TestRegressions(t *testing.T) {
 	const fast, slow = time.Millisecond, time.Second
 	executions := map[rune]querystats.Execution{
 		'a': {Plan: 1, Duration: fast}, 'b': {Plan: 2, Duration: fast}, 'B': {Plan: 2, Duration: slow},
+		'c': {Plan: 1, Family: 7, Duration: fast}, 'D': {Plan: 2, Family: 7, Duration: slow},
+		'E': {Plan: 2, Family: 8, Duration: slow},
 		'W': {Plan: 2, Duration: slow, Contention: slow - fast},
 		'T': {Plan: 2, Duration: slow, Outcome: querystats.Failed, Canceled: true},
 	}
@@ -20,6 +22,7 @@ func TestRegressions(t *testing.T) {
 	for history, want := range map[string]int{
 		"aaaBBB": 1, "a a B B B B B": 1, "aaa TTT": 1, "aaa BBB aaa BBB": 2, "aBaB BBB": 1,
 		"aaa BB": 0, "BBB aaa": 0, "aaa Bbbb": 0, "aaa WWW": 0, "aBaBaBaB aBaBaBaB": 0, "bbb BBB": 0,
+		"ccc DDD": 0, "ccc EEE": 1,
 	} {
 		var s statement
 		now, got := time.Unix(1, 0), 0

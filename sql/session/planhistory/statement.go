@@ -49,7 +49,8 @@ type usage struct {
 	Timing timing
 	// First and Last are when the first and the latest began, in microseconds since 1970, or 0 if there are none.
 	First, Last int64
-	// Pin and PinProblem are those of the latest querystats.Execution.
+	// Family, Pin and PinProblem are those of the latest querystats.Execution.
+	Family     int64  `json:",omitempty"`
 	Pin        int64  `json:",omitempty"`
 	PinProblem string `json:",omitempty"`
 	// Misestimated counts the executions that read far more than estimated. Corrects and Advice are those of the latest
@@ -61,7 +62,7 @@ type usage struct {
 
 func usageOf(x *querystats.Execution) usage {
 	u := usage{First: x.Began.UnixMicro(), Last: x.Began.UnixMicro(), Pin: x.Pin, PinProblem: x.PinProblem}
-	u.Corrects, u.Advice = x.Corrects, x.Advice
+	u.Family, u.Corrects, u.Advice = x.Family, x.Corrects, x.Advice
 	if x.Misestimated && x.Outcome != querystats.Auxiliary {
 		u.Misestimated = 1
 	}
@@ -87,7 +88,7 @@ func (u *usage) add(o *usage) {
 		u.First = o.First
 	}
 	if o.Last >= u.Last {
-		u.Last, u.Pin, u.PinProblem = o.Last, o.Pin, o.PinProblem
+		u.Last, u.Family, u.Pin, u.PinProblem = o.Last, o.Family, o.Pin, o.PinProblem
 	}
 }
 
@@ -142,8 +143,8 @@ func (s *statement) merge(list []*activity) (found []regression) {
 	for i := range s.Plans {
 		p := &s.Plans[i]
 		before := s.predecessor(p)
-		// Plans that alternate serve different parameters, so their times cannot be compared.
-		if before == nil || before.Last > p.Since {
+		// Plans that alternate or are cached together serve different parameters, so their times cannot be compared.
+		if before == nil || before.Last > p.Since || (p.Family != 0 && p.Family == before.Family) {
 			continue
 		}
 		was, is, flagged := before.Timing.typical(), p.Recent.typical(), p.Regressed

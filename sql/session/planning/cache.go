@@ -60,6 +60,8 @@ type Cached struct {
 	// in Plan.Settings had.
 	Names    scope.Binding
 	settings []string
+	// Family identifies the generic plan from which the plan was derived, by the time at which that was made.
+	Family int64
 	// findings is set for a corrected plan, and Advice then has the statements that create indexes to improve it.
 	findings *plan.Findings
 	Advice   string
@@ -81,6 +83,7 @@ type Cached struct {
 // NewCachedPlan records the session state on which a new plan depends.
 func (pl *Planner) NewCachedPlan(built *plan.Plan) *Cached {
 	c := &Cached{Plan: built, Names: pl.Scope.CurrentBinding(), rechecks: pl.Tx.Rechecks()}
+	c.Family = pl.Types.StatementTime
 	c.ReadsOnce, c.ScansOnce = exec.ReadsOnce(built), exec.ScansOnce(built)
 	for _, name := range built.Settings {
 		c.settings = append(c.settings, pl.Settings.Value(name))

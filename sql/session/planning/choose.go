@@ -64,6 +64,7 @@ func (pl *Planner) suitable(
 	if err != nil || c == generic {
 		return c, err
 	}
+	c.Family = generic.Family
 	c.corrector.Store(owner)
 	if mayReuse && c.Plan.Assumptions.CanHold() && pl.isValidBeside(c, generic) {
 		pl.Cache.addCustom(generic, c, known)
@@ -80,7 +81,7 @@ func (pl *Planner) PlanToExplain(
 	if err != nil {
 		return nil, err
 	}
-	if _, findings := pl.findingsFor(c, source.explained(), values); findings != nil {
+	if _, findings := pl.findingsFor(c, source.Explained(), values); findings != nil {
 		return pl.Plan(ctx, &Request{Node: n, Source: source, Types: declared, Values: values, Findings: findings})
 	}
 	return c, nil

@@ -68,7 +68,7 @@ func (pl *Planner) findingsFor(c *Cached, source *Source, values []types.Datum) 
 	if owner == nil || (c.Plan.Hints != nil && c.Plan.Hints.Pin != 0) {
 		return nil, nil
 	}
-	return owner, owner.Findings(pl.hashValues(c.Plan, source, values))
+	return owner, owner.Findings(pl.hashValues(c.Plan, source, values), c.Plan.Root.Estimated().Cost)
 }
 
 // hashValues returns a hash of the constants and the parameters of a statement.
@@ -101,7 +101,7 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	owner, work := c.corrector.Load(), q.Work()
 	var found *plan.Findings
 	var unexpected map[catalog.ID]int64
-	if opt.IsMisestimated(c.Plan, work) && source.Statement.Text != "" {
+	if opt.MayBeMisestimated(work) && source.Statement.Text != "" {
 		found, unexpected = opt.FindingsOf(c.Plan, q.Observed())
 	}
 	if found == nil && c.goodRuns.Load() < maxGoodRuns {
@@ -114,7 +114,7 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	if owner != nil {
 		owner.Report(correction.Execution{
 			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Work: work,
-			Failed: q.Failed(),
+			Cost: c.Plan.Root.Estimated().Cost, Failed: q.Failed(),
 		})
 	}
 	return found != nil

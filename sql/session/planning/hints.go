@@ -30,7 +30,7 @@ func (pl *Planner) pinOf(p *Source) catalog.Pin {
 	if p.Statement.Text == "" || database == nil || len(database.Pins) == 0 {
 		return catalog.Pin{}
 	}
-	p = p.explained()
+	p = p.Explained()
 	n := p.Normalize(0)
 	pin := database.Pin(n.ID())
 	if pin == nil && p.Syntax.IsPostgres() {

@@ -21,8 +21,8 @@ type Source struct {
 // Planned reports whether the statement goes through the planner, as opposed to being a utility statement.
 func (p *Source) Planned() bool { return bind.IsPlanned(p.Statement.AST) }
 
-// explained returns the statement within an EXPLAIN, and otherwise p.
-func (p *Source) explained() *Source {
+// Explained returns the statement within an EXPLAIN, and otherwise p.
+func (p *Source) Explained() *Source {
 	n, ok := p.Statement.AST.(*parser.Explain)
 	if !ok {
 		return p

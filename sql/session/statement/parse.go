@@ -91,14 +91,10 @@ func (c *Cache) parse(prefix, text string, parse parseFunc) ([]parser.Statement,
 func (c *Cache) lookupFingerprint(
 	text string, l *postgres.Literals, parse parseFunc,
 ) (e *statementEntry, again bool, err error) {
+	if known := c.findFingerprint(text, l); known != nil {
+		return known, true, nil
+	}
 	shape := string(l.Fingerprint)
-	e = c.statements.Get(shape)
-	if e != nil && e.list == nil {
-		e = c.statements.Get(string(appendFixed(l.Fingerprint, text, l, e.fixed)))
-	}
-	if e != nil {
-		return e, true, nil
-	}
 	list, err := parse(text)
 	if err != nil {
 		return nil, false, err
@@ -113,6 +109,15 @@ func (c *Cache) lookupFingerprint(
 	c.statements.Put(shape, &statementEntry{key: shape, fixed: e.fixed}, int64(len(shape)+8*len(e.fixed)))
 	c.statements.Put(e.key, e, cachedTreeBytes(text))
 	return e, false, nil
+}
+
+// findFingerprint is lookupFingerprint for an entry that exists. It returns nil if there is none.
+func (c *Cache) findFingerprint(text string, l *postgres.Literals) *statementEntry {
+	e := c.statements.Get(string(l.Fingerprint))
+	if e != nil && e.list == nil {
+		return c.statements.Get(string(appendFixed(l.Fingerprint, text, l, e.fixed)))
+	}
+	return e
 }
 
 // classifyLiterals decides which literals of a query string become parameters, and records them in e.parameterized and

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/planning"
@@ -127,6 +128,30 @@ func (ss *Set) PlanExecution(
 		delete(ss.simple, p.template.key)
 	}
 	return own, values[:0], wrong
+}
+
+// FindParameterized returns the auto-parameterized statement that would run a query string, with a valid plan, and the
+// values of its parameters. It returns nil if the string would be planned by itself, and the errors of EnsurePlan.
+func (ss *Set) FindParameterized(ctx context.Context, text string) (*Prepared, []types.Datum, error) {
+	if len(text) > planning.MaxCachedText || ss.Settings.Current.DiscardCaches {
+		return nil, nil, nil
+	}
+	query, literals := ss.Query, ss.Literals
+	defer func() { ss.Query, ss.Literals = query, literals }()
+	ss.Query, ss.Literals = text, postgres.Literals{}
+	shared, masked := maskComments(ss.Dialect.Syntax(), text)
+	ss.Scan(shared)
+	e := ss.Cache.findFingerprint(shared, &ss.Literals)
+	if e == nil || e.parameterized == nil {
+		return nil, nil, nil
+	}
+	p := ss.newPrepared(shared, e.list, e)[0]
+	p.setText(text, masked)
+	p, values, err := ss.PlanExecution(ctx, p, nil)
+	if err != nil || !p.IsParameterized() {
+		return nil, nil, err
+	}
+	return p, values, nil
 }
 
 // isStatementError reports whether a planning error may be caused by the statement's text, as opposed to a lock wait,
