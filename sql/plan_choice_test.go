@@ -309,3 +309,14 @@ func TestConstantConditionsEndQueriesEarly(t *testing.T) {
 		}
 	}
 }
+
+func TestRowsFromTheScanCacheAreCounted(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int) WITH (autovacuum_enabled = off);
+		INSERT INTO t SELECT i, i FROM generate_series(1, 6000) i; ANALYZE t`)
+	for _, clause := range []string{"WHERE k = 1", "WHERE k < 0", "WHERE k IS NULL", "OFFSET 6000"} {
+		if n := entriesRead(t, c, func() { sqltest.Run(t, c, "SELECT * FROM t "+clause) }); n != 6000 {
+			t.Errorf("%s: %d rows are counted", clause, n)
+		}
+	}
+}

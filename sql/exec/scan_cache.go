@@ -495,6 +495,12 @@ func (f *fetcher) countCached(r segmentRange) {
 	}
 }
 
+// countCached counts entries of s.cached, and publishes the count, because no further fetch may follow.
+func (s *scan) countCached(r segmentRange) {
+	s.fetcher.countCached(r)
+	s.fetcher.publishCount(r.Key(r.first))
+}
+
 // beginCached makes the rows that the fetcher has found in the cache the next ones to be decoded.
 func (s *scan) beginCached() error {
 	s.cached, s.fetcher.cache.rows = s.fetcher.cache.rows, segmentRange{}
@@ -503,7 +509,7 @@ func (s *scan) beginCached() error {
 	}
 	if s.skipping && len(s.filter) == 0 { // Decoding whole columns would cost more than the few rows after the OFFSET.
 		skipped := segmentRange{s.cached.Segment, s.cached.first, s.cached.first + s.skip(s.cached.end-s.cached.first)}
-		s.fetcher.countCached(skipped)
+		s.countCached(skipped)
 		s.cached.first = skipped.end
 		clear(s.packed)
 		return nil
@@ -540,7 +546,7 @@ func (s *scan) decodeCached(out *scanned) error {
 	if err != nil && isRowError(err) {
 		err = s.decodeEach(out, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n))
 	}
-	s.fetcher.countCached(segmentRange{c.Segment, c.first, c.first + n})
+	s.countCached(segmentRange{c.Segment, c.first, c.first + n})
 	s.fetcher.hedged.spend(int64(n))
 	c.first += n
 	return err
