@@ -188,7 +188,7 @@ func (k *keyChecks) deleteExpiredReferences(ctx context.Context, l *keyList) err
 		if x == nil {
 			return err
 		}
-		r, err := newReferencing(k.rt, m, readColumns(m.referencing))
+		r, err := newReferencing(ctx, k.rt, m, readColumns(m.referencing))
 		if err != nil {
 			return err
 		}

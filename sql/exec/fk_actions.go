@@ -110,7 +110,7 @@ func (k *keyChecks) propagate(
 	if event == catalog.OnDelete {
 		columns = readColumns(t)
 	}
-	r, err := newReferencing(rt, m, columns)
+	r, err := newReferencing(ctx, rt, m, columns)
 	if err != nil {
 		return err
 	}

@@ -430,7 +430,7 @@ func (k *keyChecks) checkReferenced(ctx context.Context, l *keyList) error {
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	r, err := newReferencing(k.rt, m, m.fk.Columns)
+	r, err := newReferencing(ctx, k.rt, m, m.fk.Columns)
 	if err != nil {
 		return err
 	}
@@ -493,7 +493,7 @@ func (k *keyChecks) firstReferenced(
 ) (int, error) {
 	var searches []*referencing
 	err := k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-		r, err := newReferencing(k.rt, m, m.fk.Columns)
+		r, err := newReferencing(ctx, k.rt, m, m.fk.Columns)
 		searches = append(searches, r)
 		return err
 	})

@@ -35,7 +35,7 @@ type referencing struct {
 }
 
 // newReferencing returns a search that decodes the given columns, which must include those of the foreign key.
-func newReferencing(rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*referencing, error) {
+func newReferencing(ctx context.Context, rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*referencing, error) {
 	t, fk := m.referencing, m.fk
 	r := &referencing{rt: rt, table: t, fk: fk, mapper: m, row: make([]types.Datum, len(t.Columns))}
 	for i := range r.row {
@@ -45,8 +45,8 @@ func newReferencing(rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*ref
 	r.values = make([]types.Datum, len(r.ids))
 	r.present = rt.env.Txn.AtPresent(rt.view)
 	ix, order := &t.Primary, keyOrder(&t.Primary, fk.Columns)
-	for _, candidate := range plan.ReadableIndexes(t) {
-		if own := keyOrder(candidate, fk.Columns); order == nil && own != nil {
+	for _, candidate := range t.PublicIndexes() {
+		if own := keyOrder(candidate, fk.Columns); order == nil && own != nil && r.hasAllReferences(ctx, candidate) {
 			ix, order = candidate, own
 		}
 	}
@@ -54,6 +54,26 @@ func newReferencing(rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*ref
 	var err error
 	r.decoder, err = rt.newDecoder(rowenc.NewLayout(t, &t.Primary), r.ids)
 	return r, err
+}
+
+// hasAllReferences reports whether an index can find every row that references a key. A partial index can if it only
+// omits rows with a NULL in the constraint's columns.
+func (r *referencing) hasAllReferences(ctx context.Context, ix *catalog.Index) bool {
+	if ix.AfterSnapshot || !ix.IsOrdered() {
+		return false
+	}
+	if ix.Predicate == 0 || r.rt.env.BindExpression == nil {
+		return ix.Predicate == 0
+	}
+	predicate, err := r.rt.env.BindExpression(ctx, r.table, r.table.Column(ix.Predicate).Computed, nil)
+	return err == nil && !slices.ContainsFunc(plan.Conjuncts(predicate, nil), func(c plan.Scalar) bool {
+		test, ok := c.(*plan.IsNull)
+		if !ok || !test.Negated {
+			return true
+		}
+		v, ok := test.Argument.(*plan.Variable)
+		return !ok || v.T.Family == types.TupleFamily || !slices.Contains(r.fk.Columns, catalog.ColumnID(v.ID))
+	})
 }
 
 // keyOrder returns the position in columns of each of the index's leading columns, or nil if the index does not begin

@@ -109,7 +109,7 @@ func (k *keyChecks) propagateAsStatements(ctx context.Context, l *keyList, m *Ke
 	if rt.env.Isolation == kvpb.Snapshot {
 		// The statements cannot see referencing rows that are newer than the snapshot. Locking one of them fails.
 		err := k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-			r, err := newReferencing(rt, m, m.fk.Columns)
+			r, err := newReferencing(ctx, rt, m, m.fk.Columns)
 			if err != nil {
 				return err
 			}

@@ -31,6 +31,12 @@ const (
 	RegexpMatch
 	StartsWith
 
+	// These compare two texts byte by byte, whatever their collation is.
+	BytesLess
+	BytesLessOrEqual
+	BytesGreater
+	BytesGreaterOrEqual
+
 	// These are aggregates.
 	Count
 	Sum

@@ -50,6 +50,10 @@ var declarations = []Declaration{
 		regexp_split_to_table regexp_substr substring(text,text) substring(text,text,text)`},
 	{StartsWith, SearchesSubstring | Total, "text_starts_with"},
 	{0, SearchesSubstring, `strpos position(text,text) replace split_part string_to_array string_to_table`},
+	{BytesLess, 0, "text_pattern_lt"},
+	{BytesLessOrEqual, 0, "text_pattern_le"},
+	{BytesGreater, 0, "text_pattern_gt"},
+	{BytesGreaterOrEqual, 0, "text_pattern_ge"},
 
 	{Count, Total | IgnoresOrder | ZeroWithoutRows, "count"},
 	{0, ZeroWithoutRows, "regr_count"},

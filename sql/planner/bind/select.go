@@ -371,6 +371,9 @@ func (b *binder) sortedBy(v plan.Scalar, o parser.OrderItem) (plan.Scalar, error
 	if (o.Using != "~<~" && o.Using != "~>~") || v.Type().Category != 'S' {
 		return v, b.sortable(v.Type(), o)
 	}
+	if plan.IsText(v.Type()) && !v.Type().Collation.IsLinguistic() && !b.asWritten {
+		return v, nil // An index can have this order.
+	}
 	cast, _ := types.FindCast(v.Type(), v.Type().WithCollation(types.CCollation, true), types.ImplicitCast)
 	return &plan.Cast{Input: v, Cast: cast, Collate: true}, nil
 }

@@ -447,16 +447,15 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 			continue
 		}
 		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
-		column := indexedColumn(x.Left, own)
-		if _, constant := x.Array.(*plan.Constant); column == nil || constant || !o.usableValue(x.Array, own) ||
-			!indexBeginsWith(scan, column.ID) {
+		if _, constant := x.Array.(*plan.Constant); constant || !o.usableValue(x.Array, own) ||
+			!o.indexBeginsWith(scan, x.Left) {
 			continue
 		}
 		unnest, err := types.ResolveFunction("unnest", []*types.T{x.Array.Type()}, nil, false)
 		if err != nil {
 			continue
 		}
-		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(column.ID, x.Array)
+		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(plan.ColumnIDsOf(x.Left)[0], x.Array)
 		elements := costed(
 			&plan.FunctionScan{
 				Sets: []plan.SetItem{
@@ -468,7 +467,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		rest := *scan
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
-		for _, ix := range o.indexesFor(scan, rest.Filter) {
+		for _, ix := range o.indexesFor(scan, scan.Filter) {
 			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g), false); n != nil {
 				c.add(n)
 			}

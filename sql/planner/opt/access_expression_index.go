@@ -145,3 +145,57 @@ func (o *optimizer) hasAllRows(scan *plan.Scan, ix *catalog.Index, conditions []
 	p := o.indexExpression(scan, ix.Predicate)
 	return p != nil && o.Implies(conditions, p, o.binder)
 }
+
+// indexBeginsWith reports whether a value is computed from a scan in n and is the first key of an index of that table,
+// apart from key columns that conditions compare with constants. A partial index counts if it has all rows that
+// satisfy the conditions and in which the value is not NULL. above has the conditions that the rows of n must satisfy.
+func (o *optimizer) indexBeginsWith(n plan.Node, value plan.Scalar, above ...plan.Scalar) bool {
+	id := comparedColumn(value)
+	switch x := n.(type) {
+	case *plan.VirtualScan:
+		return looksUp(x, id)
+	case *plan.Scan:
+		return o.isFirstKey(x, value, slices.Concat(above, x.Filter))
+	case *plan.Filter:
+		above = slices.Concat(above, x.Conditions)
+	case *plan.SetOperation:
+		i := slices.Index(x.Columns, id)
+		return i >= 0 && (o.indexBeginsWith(x.Left, o.Variable(x.LeftColumns[i])) ||
+			o.indexBeginsWith(x.Right, o.Variable(x.RightColumns[i])))
+	case *plan.Project:
+		if i := slices.IndexFunc(x.Items, func(i plan.Item) bool { return i.ID == id }); i >= 0 {
+			value = x.Items[i].Value
+		}
+	}
+	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return o.indexBeginsWith(in, value, above...) })
+}
+
+// isFirstKey is indexBeginsWith for a scan. It takes ownership of the conditions.
+func (o *optimizer) isFirstKey(scan *plan.Scan, value plan.Scalar, conditions []plan.Scalar) bool {
+	own := plan.ColumnSetOf(scan.Output()...)
+	if !plan.ColumnsOf(value).Intersects(own) {
+		return false
+	}
+	column := indexedColumn(value, own)
+	if column != nil && column.ID == plan.FindColumn(scan.Columns, catalog.TIDColumn) {
+		return true
+	}
+	constants := plan.WithConstantColumns(plan.ColumnSet{}, conditions)
+	for _, ix := range o.indexesFor(scan, append(conditions, &plan.IsNull{Argument: value, Negated: true})) {
+		for _, key := range ix.Columns {
+			id := plan.FindColumn(scan.Columns, key.Column)
+			if column != nil && column.ID == id {
+				return true
+			}
+			if column == nil && isExpression(scan.Table, key) {
+				if e := o.indexExpression(scan, key.Column); e != nil && plan.EqualScalars(e, value) {
+					return true
+				}
+			}
+			if id == 0 || !constants.Has(id) {
+				break
+			}
+		}
+	}
+	return false
+}

@@ -26,19 +26,41 @@ func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan,
 	o.addIndexIntersection(c, g, scan, constraints)
 }
 
-// keyScan plans a scan for the primary keys of the rows that satisfy conditions. It returns nil if the conditions do
-// not constrain the first column of any index.
+// searchConditions returns conditions by which an index finds the rows of one arm of an OR, or nil if none can. They
+// are those of the arm and, if the index needs them for its leading keys or its predicate, some of shared.
+func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar) []plan.Scalar {
+	pathBy := func(ix *catalog.Index, conditions []plan.Scalar) *path {
+		return o.pathFor(scan, ix, conditions, o.constraintsOf(scan.Columns, conditions))
+	}
+	narrows := func(ix *catalog.Index) bool { return pathBy(ix, arm).columns > 0 }
+	if slices.ContainsFunc(o.indexesFor(scan, arm), narrows) || o.searchFor(scan, arm, arm) != nil {
+		return arm
+	}
+	all := slices.Concat(shared, arm)
+	for _, ix := range o.indexesFor(scan, all) {
+		p := pathBy(ix, all)
+		if p.columns <= pathBy(ix, shared).columns {
+			continue
+		}
+		var inPredicate plan.ColumnSet
+		if ix.Predicate != 0 {
+			inPredicate = plan.ColumnsOf(o.indexExpression(scan, ix.Predicate))
+		}
+		var needed []plan.Scalar
+		for i, c := range shared {
+			if p.used[i] || plan.ColumnsOf(c).Intersects(inPredicate) {
+				needed = append(needed, c)
+			}
+		}
+		return append(needed, arm...)
+	}
+	return nil
+}
+
+// keyScan plans a scan for the primary keys of the rows that satisfy conditions.
 func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Node, []plan.ColumnID) {
 	if i := slices.IndexFunc(scan.Filter, plan.IsUnexpired); i >= 0 && slices.ContainsFunc(conditions, mayFail) {
 		conditions = append(slices.Clip(conditions), scan.Filter[i])
-	}
-	constraints := o.constraintsOf(scan.Columns, conditions)
-	if !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
-		first := plan.FindColumn(scan.Columns, ix.Columns[0].Column)
-		return first != 0 &&
-			slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
-	}) && o.searchFor(scan, conditions, conditions) == nil {
-		return nil, nil
 	}
 	used := plan.ColumnsOf(conditions...)
 	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c plan.TableColumn) bool {
@@ -54,9 +76,18 @@ func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Nod
 func (o *optimizer) addIndexUnion(c *candidates, g *group, scan *plan.Scan, at int, or *plan.Or) {
 	var union plan.Node
 	var ids []plan.ColumnID
+	// Other ORs are left out, because each arm would try unions for them in turn.
+	shared := slices.DeleteFunc(slices.Clone(scan.Filter), func(f plan.Scalar) bool {
+		_, isOr := f.(*plan.Or)
+		return isOr || mayFail(f)
+	})
 	for _, arm := range or.Arguments {
-		n, key := o.keyScan(scan, plan.Conjuncts(arm, nil))
-		if n == nil || c.cannotWin(n.Estimated().Startup, n.Estimated().Cost) {
+		conditions := o.searchConditions(scan, plan.Conjuncts(arm, nil), shared)
+		if conditions == nil {
+			return
+		}
+		n, key := o.keyScan(scan, conditions)
+		if c.cannotWin(n.Estimated().Startup, n.Estimated().Cost) {
 			return
 		}
 		if union == nil {
@@ -133,7 +164,9 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 		}
 	}
 	l, r := join.Left.Estimated(), join.Right.Estimated()
-	costed(join, l.Rows*r.Rows/math.Max(rows, 1), l.Startup+r.Startup, l.Cost+r.Cost+(l.Rows+r.Rows)*mergeCost)
+	// The columns may be known to be correlated, so the result's rows are a lower bound.
+	common := math.Max(l.Rows*r.Rows/math.Max(rows, 1), o.rowsOf(g))
+	costed(join, common, l.Startup+r.Startup, l.Cost+r.Cost+(l.Rows+r.Rows)*mergeCost)
 	rest := slices.Clone(scan.Filter)
 	first, second := min(all[0].condition, all[1].condition), max(all[0].condition, all[1].condition)
 	rest = slices.Delete(slices.Delete(rest, second, second+1), first, first+1)

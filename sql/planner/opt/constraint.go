@@ -2,6 +2,7 @@ package opt
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -113,6 +114,20 @@ func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
 }
 
+var bytewiseComparisons = map[types.Meaning]types.Comparison{
+	types.BytesLess: "<", types.BytesLessOrEqual: "<=", types.BytesGreater: ">", types.BytesGreaterOrEqual: ">=",
+}
+
+// keyComparison returns the comparison in the order of index keys that a call makes, or "". That includes ~<~ and its
+// relatives if the collation of the operands orders them by their bytes too.
+func keyComparison(x *plan.Call) types.Comparison {
+	isLinguistic := func(s plan.Scalar) bool { return s.Type().Collation.IsLinguistic() }
+	if name := bytewiseComparisons[x.Function.Meaning]; name != "" && !slices.ContainsFunc(x.Arguments, isLinguistic) {
+		return name
+	}
+	return x.Function.Comparison()
+}
+
 func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
 	if len(x.Arguments) == 2 && x.Function.MatchBounds != nil {
 		return matchBounds(x, own)
@@ -120,7 +135,7 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if len(x.Arguments) != 2 {
 		return nil
 	}
-	name, column, value := x.Function.Comparison(), indexedColumn(x.Arguments[0], own), x.Arguments[1]
+	name, column, value := keyComparison(x), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {
 		column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]
 		if column == nil {

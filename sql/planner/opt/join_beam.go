@@ -126,7 +126,7 @@ func (b *beam) estimate(right *group, own relationSet, edges []*joinEdge) joinSt
 			if c.ofB == own {
 				c.a, c.ofA = c.b, own
 			}
-			indexed = indexed || (scan != nil && c.ofA == own && indexBeginsWith(scan, comparedColumn(c.a)))
+			indexed = indexed || (scan != nil && c.ofA == own && c.a != nil && b.o.indexBeginsWith(scan, c.a))
 		}
 	}
 	selectivity := b.o.selectivity(on)

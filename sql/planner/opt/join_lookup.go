@@ -36,7 +36,7 @@ func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, lef
 	if scan.Table.Hierarchy != nil || c.cannotWin(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
 		return
 	}
-	for _, ix := range o.indexesFor(scan, scan.Filter) {
+	for _, ix := range o.indexesFor(scan, slices.Concat(scan.Filter, p.on)) {
 		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows, len(c.order) > 0 && c.fraction < 1); n != nil {
 			c.add(n)
 		}

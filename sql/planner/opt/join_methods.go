@@ -218,17 +218,21 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 		return
 	}
 	var keys []plan.ColumnID
+	projector := o.NewProjector(o.best(p.right, allRowsAnyOrder))
 	for _, s := range p.equalRight {
 		id := comparedColumn(s)
 		if v := lookupColumn(s); isVirtual && v != nil {
 			id = v.ID
 		}
 		if id == 0 {
-			return
+			if isVirtual || plan.IsVolatile(s) || plan.HasSubquery(s) {
+				return
+			}
+			id = projector.Column(s)
 		}
 		keys = append(keys, id)
 	}
-	right := o.best(p.right, allRowsAnyOrder)
+	right := o.projected(projector)
 	e := right.Estimated()
 	rows := o.distinctAmong(keys, right, e.Rows)
 	if c.cannotWin(e.Startup, e.Cost+rows*lookupCost) {
@@ -304,6 +308,7 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 		return false
 	}
 	own := plan.ColumnSetOf(scan.Output()...)
+	isExpressionKey := func(s plan.Scalar) bool { return indexedColumn(s, own) == nil && o.indexBeginsWith(scan, s) }
 	var finds func(c plan.Scalar) bool
 	finds = func(c plan.Scalar) bool {
 		switch x := c.(type) {
@@ -312,8 +317,11 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 		case *plan.And:
 			return slices.ContainsFunc(x.Arguments, finds)
 		case *plan.AnyAll:
-			column := indexedColumn(x.Left, own)
-			return column != nil && !x.All && o.usableValue(x.Array, own) && o.isIndexed(column.ID)
+			return !x.All && o.usableValue(x.Array, own) && o.mayBeSearched(x.Left, scan)
+		case *plan.Call:
+			if keyComparison(x) != "" && slices.ContainsFunc(x.Arguments, isExpressionKey) {
+				return true
+			}
 		}
 		k := o.constrain(c, own)
 		return k != nil && o.isIndexed(k.column)
@@ -386,8 +394,7 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 		return false
 	}
 	return sorts(p.rightTree) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
-		id := comparedColumn(s)
-		return id != 0 && indexBeginsWith(p.rightTree, id)
+		return o.indexBeginsWith(p.rightTree, s)
 	})
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/invariants"
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -217,45 +216,4 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 
 func isNumber(t *types.T) bool {
 	return plan.IsInteger(t) || t.Family == types.FloatFamily || t.Family == types.DecimalFamily
-}
-
-// indexBeginsWith reports whether a column comes from a scan in n and is the first key column of an index of that
-// table, apart from key columns that the scan's filter compares with constants.
-func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
-	if s, ok := n.(*plan.VirtualScan); ok {
-		return looksUp(s, id)
-	}
-	if s, ok := n.(*plan.Scan); ok {
-		for _, c := range s.Columns {
-			if c.ID == id {
-				return c.Column == catalog.TIDColumn ||
-					slices.ContainsFunc(plan.ReadableIndexes(s.Table), func(ix *catalog.Index) bool {
-						at := slices.IndexFunc(ix.Columns, func(k catalog.IndexColumn) bool {
-							return k.Column == c.Column
-						})
-						return at == 0 || (at > 0 && fixesColumns(s, ix.Columns[:at]))
-					})
-			}
-		}
-		return false
-	}
-	switch x := n.(type) {
-	case *plan.SetOperation:
-		i := slices.Index(x.Columns, id)
-		return i >= 0 && (indexBeginsWith(x.Left, x.LeftColumns[i]) || indexBeginsWith(x.Right, x.RightColumns[i]))
-	case *plan.Project:
-		if i := slices.IndexFunc(x.Items, func(i plan.Item) bool { return i.ID == id }); i >= 0 {
-			id = comparedColumn(x.Items[i].Value)
-		}
-	}
-	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return indexBeginsWith(in, id) })
-}
-
-// fixesColumns reports whether the filter of a scan allows only one value for each of the key columns.
-func fixesColumns(s *plan.Scan, keys []catalog.IndexColumn) bool {
-	constants := plan.WithConstantColumns(plan.ColumnSet{}, s.Filter)
-	return !slices.ContainsFunc(keys, func(k catalog.IndexColumn) bool {
-		id := plan.FindColumn(s.Columns, k.Column)
-		return id == 0 || !constants.Has(id)
-	})
 }

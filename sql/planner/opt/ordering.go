@@ -65,13 +65,15 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.Aggregate:
 		if x.Ordered {
 			keys, constants := o.provided(x.Input)
-			for i, k := range keys {
-				if !slices.Contains(x.GroupBy, k.ID) {
-					keys = keys[:i]
+			var grouped []plan.OrderKey
+			for _, k := range keys {
+				if slices.Contains(x.GroupBy, k.ID) {
+					grouped = append(grouped, k)
+				} else if !constants.Has(k.ID) {
 					break
 				}
 			}
-			return keys, constants
+			return grouped, constants
 		}
 	case *plan.With:
 		return o.provided(x.Input)
@@ -240,7 +242,7 @@ func (o *optimizer) findOrders(g *group) [][]plan.OrderKey {
 	case *plan.Scan:
 		constants := plan.WithConstantColumns(plan.ColumnSet{}, x.Filter)
 		var orders [][]plan.OrderKey
-		for _, ix := range plan.ReadableIndexes(x.Table) {
+		for _, ix := range o.indexesFor(x, x.Filter) {
 			if !covers(x, ix) {
 				continue
 			}

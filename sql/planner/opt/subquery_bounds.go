@@ -95,13 +95,22 @@ func (o *optimizer) searchedOperand(c plan.Scalar, input plan.Node) (key plan.Sc
 	}
 	column := indexedColumn(key, own)
 	switch {
-	case isComparison && column != nil && (o.isIndexed(column.ID) || indexBeginsWith(input, column.ID)):
+	case isComparison && o.mayBeSearched(key, input):
 	case isEquality && column != nil && o.narrowsCatalog(column.ID):
-	case isComparison && column == nil && slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInIndexExpression):
 	case !slices.ContainsFunc(plan.ColumnIDsOf(key), o.isInInvertedIndex):
 		return nil
 	}
 	return key
+}
+
+// mayBeSearched reports whether a value of the rows of input may be a key of an index. Whether the index can be used
+// depends on conditions that the caller need not know.
+func (o *optimizer) mayBeSearched(value plan.Scalar, input plan.Node) bool {
+	own := plan.ColumnSetOf(input.Output()...)
+	if column := indexedColumn(value, own); column != nil {
+		return o.isIndexed(column.ID) || o.indexBeginsWith(input, column)
+	}
+	return plan.ColumnsOf(value).SubsetOf(own) && slices.ContainsFunc(plan.ColumnIDsOf(value), o.isInIndexExpression)
 }
 
 // mayHaveSeveralRows reports whether a value has a scalar subquery that is not known to yield at most one row.
@@ -150,8 +159,6 @@ func (o *optimizer) narrowsCatalog(id plan.ColumnID) bool {
 func (o *optimizer) isIndexed(id plan.ColumnID) bool {
 	m := &o.Metadata[id-1]
 	t := o.logical.Tables[m.Table]
-	return t != nil && !t.IsVirtual() &&
-		slices.ContainsFunc(plan.ReadableIndexes(t), func(ix *catalog.Index) bool {
-			return ix.IsKeyColumn(m.Attribute)
-		})
+	hasKey := func(ix *catalog.Index) bool { return ix.IsOrdered() && ix.IsKeyColumn(m.Attribute) }
+	return t != nil && !t.IsVirtual() && (hasKey(&t.Primary) || slices.ContainsFunc(t.PublicIndexes(), hasKey))
 }

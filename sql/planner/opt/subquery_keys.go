@@ -37,7 +37,7 @@ func (o *optimizer) extractKeys(n plan.Node, tables *[]plan.WithQuery) plan.Node
 	case *plan.Filter:
 		conditions := slices.Clone(x.Conditions)
 		for i, c := range conditions {
-			sub := keySubquery(c, x.Input)
+			sub := o.keySubquery(c, x.Input)
 			if sub == nil || !plan.NodeIsVolatile(sub.Query) || !o.Apply(plan.MaterializeKeys) {
 				continue
 			}
@@ -57,7 +57,7 @@ func (o *optimizer) extractKeys(n plan.Node, tables *[]plan.WithQuery) plan.Node
 
 // keySubquery returns the uncorrelated subquery whose result the condition c compares with an indexed column of input,
 // or nil.
-func keySubquery(c plan.Scalar, input plan.Node) *plan.Subquery {
+func (o *optimizer) keySubquery(c plan.Scalar, input plan.Node) *plan.Subquery {
 	var columns []plan.Scalar
 	var sub *plan.Subquery
 	switch x := c.(type) {
@@ -75,8 +75,7 @@ func keySubquery(c plan.Scalar, input plan.Node) *plan.Subquery {
 		}
 	}
 	if sub == nil || len(sub.Outer) > 0 || !slices.ContainsFunc(columns, func(s plan.Scalar) bool {
-		v := indexedColumn(s, plan.ColumnSetOf(input.Output()...))
-		return v != nil && indexBeginsWith(input, v.ID)
+		return !plan.IsVolatile(s) && !plan.HasSubquery(s) && o.mayBeSearched(s, input)
 	}) {
 		return nil
 	}
@@ -132,7 +131,7 @@ func (o *optimizer) joinElements(c plan.Scalar, input plan.Node) (*plan.Join, bo
 	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
 	var element plan.ColumnID
-	if sub := keySubquery(x, input); sub != nil {
+	if sub := o.keySubquery(x, input); sub != nil {
 		element = sub.Columns[0]
 		if sub.Kind != plan.Rows || plan.NodeIsVolatile(sub.Query) || !o.TypeOf(element).Equal(x.Array.Type().Elem) {
 			return nil, false

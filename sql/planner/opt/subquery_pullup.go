@@ -140,7 +140,7 @@ func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Sc
 		input, order = sorted.Input, sorted.Keys
 	}
 	grouped, on, ok := o.pullUpUnindexed(input)
-	if !ok || (len(order) == 0 && x.WithTies) || (len(order) > 0 && indexBeginsWith(input, order[0].ID)) {
+	if !ok || (len(order) == 0 && x.WithTies) || (len(order) > 0 && o.indexBeginsWith(input, o.Variable(order[0].ID))) {
 		return nil, nil, false
 	}
 	count, rows := x.Count.(*plan.Constant).Value.I, grouped.Input
@@ -232,15 +232,22 @@ func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.
 	return s, on, free.Empty()
 }
 
-// isIndexed reports whether one of columns is a key column of an index of a table that n scans.
+// isIndexed reports whether one of columns is or occurs in a key of an index of a table that n scans.
 func isIndexed(n plan.Node, columns plan.ColumnSet) bool {
 	s, ok := n.(*plan.Scan)
 	if !ok {
 		return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return isIndexed(in, columns) })
 	}
+	isCompared := func(c catalog.ColumnID) bool {
+		id := plan.FindColumn(s.Columns, c)
+		return id != 0 && columns.Has(id)
+	}
 	for _, ix := range append([]*catalog.Index{&s.Table.Primary}, s.Table.PublicIndexes()...) {
 		for _, key := range ix.Columns {
-			if id := plan.FindColumn(s.Columns, key.Column); id != 0 && columns.Has(id) {
+			if isCompared(key.Column) {
+				return true
+			}
+			if isExpression(s.Table, key) && slices.ContainsFunc(s.Table.Column(key.Column).Uses, isCompared) {
 				return true
 			}
 		}

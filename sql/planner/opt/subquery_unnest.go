@@ -201,7 +201,7 @@ func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool)
 		}
 		sub, ok := value.(*plan.Subquery)
 		if !ok || column == nil || sub.Kind != plan.One || len(sub.Outer) > 0 || plan.NodeIsVolatile(sub.Query) ||
-			!indexBeginsWith(input, column.ID) || !o.IsUnique(sub.Query, plan.ColumnSet{}) ||
+			!o.indexBeginsWith(input, column) || !o.IsUnique(sub.Query, plan.ColumnSet{}) ||
 			!o.Apply(plan.JoinValue) {
 			continue
 		}
@@ -433,7 +433,7 @@ func (o *optimizer) joinExists(query, input plan.Node) (plan.Scalar, plan.Node, 
 		plan.AddColumns(&compared, mine)
 	}
 	if compared.Empty() || slices.ContainsFunc(compared.IDs(), func(id plan.ColumnID) bool {
-		return indexBeginsWith(inner, id)
+		return o.indexBeginsWith(inner, o.Variable(id))
 	}) {
 		return nil, nil, false
 	}
