@@ -20,6 +20,14 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		CREATE TABLE few (id int PRIMARY KEY, k int);
 		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text);
 		CREATE TABLE named (name text PRIMARY KEY);
+		CREATE TABLE typed (id int PRIMARY KEY, part int NOT NULL, size int NOT NULL, t text, n name, c char(9), ip inet);
+		CREATE INDEX ON typed (part, id);
+		CREATE INDEX ON typed (t text_pattern_ops);
+		CREATE INDEX ON typed (n);
+		CREATE INDEX ON typed (c);
+		CREATE INDEX ON typed (ip);
+		CREATE INDEX ON typed (id) WHERE size = 7;
+		INSERT INTO typed SELECT i, i / 10, i, i, i, i, inet '10.0.0.0' + i FROM generate_series(1, 3000) i;
 		CREATE INDEX ON many (few);
 		CREATE INDEX ON many (at);
 		CREATE INDEX ON many (lower(name));
@@ -65,6 +73,27 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		"SELECT * FROM (SELECT id, row_number() OVER (ORDER BY at) n FROM many) m WHERE n BETWEEN 11 AND 20",
 		"SELECT n FROM counted ORDER BY at LIMIT 3",
 		"SELECT sum(n) FILTER (WHERE at = 2), max(CASE WHEN at = 3 THEN n END) FROM counted WHERE id < 200",
+		"SELECT CASE WHEN at = 3 THEN (SELECT n) END FROM counted WHERE id < 200",
+		"SELECT * FROM few f LEFT JOIN many m ON lower(m.name) = 'n' || f.k",
+		"SELECT * FROM few f WHERE NOT EXISTS (SELECT FROM many WHERE lower(name) = 'n' || f.k)",
+		"SELECT * FROM many WHERE lower(name) = ANY (ARRAY(SELECT 'n' || k FROM few))",
+		"SELECT * FROM many WHERE lower(name) = 'n5' OR at = 9",
+		"SELECT * FROM typed WHERE size = 7 OR part = 9",
+		"SELECT lead(id) OVER (ORDER BY at), lag(id, 2) OVER (ORDER BY at) FROM many LIMIT 5",
+		"SELECT lead(id, 3) OVER (ORDER BY at) FROM many ORDER BY at LIMIT 5",
+		"SELECT rank() OVER (PARTITION BY part ORDER BY id) FROM typed LIMIT 5",
+		"SELECT sum(size) OVER (PARTITION BY part) FROM typed ORDER BY part DESC, size LIMIT 5",
+		"SELECT at FROM many UNION SELECT id FROM typed ORDER BY 1 LIMIT 5",
+		"SELECT at, name FROM many UNION SELECT id, t FROM typed UNION SELECT 1, '' ORDER BY 1 DESC LIMIT 5",
+		"SELECT min(at), max(at) FROM (SELECT at FROM many UNION ALL SELECT id FROM typed UNION ALL SELECT 0) u",
+		"SELECT * FROM many WHERE at < ANY ('{3,NULL,5}')",
+		"SELECT * FROM many WHERE at >= ANY (ARRAY[2999, 2990])",
+		"SELECT * FROM typed WHERE size IS NULL",
+		"SELECT t FROM typed WHERE t ~>=~ '998'",
+		"SELECT n FROM typed WHERE n LIKE '123%'",
+		"SELECT c FROM typed WHERE c LIKE '123 %'",
+		"SELECT c FROM typed WHERE c ~ '^123'",
+		"SELECT ip FROM typed WHERE ip << '10.0.1.0/28' OR '10.0.2.0/28' >>= ip",
 	} {
 		plan, read := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) "+query), 0
 		for _, m := range pairs.FindAllStringSubmatch(plan, -1) {

@@ -27,8 +27,8 @@ type materializedCTE struct {
 	demand  demand // how many rows the CTE scan that is currently reading is certain to need
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
 	eager bool
-	// dispatch is the position of plan.CTE.Dispatch in rows, or -1. If it is set, scans read only the rows from first
-	// to end.
+	// dispatch is the position of plan.CTE.Action in rows if plan.CTE.Dispatch is set, and otherwise -1. Scans then
+	// read only the rows from first to end.
 	dispatch   int
 	first, end int
 }
@@ -120,7 +120,10 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 		if !t.SetsRowCount {
 			b.depth++
 		}
-		c := &materializedCTE{dispatch: slices.Index(t.Columns, t.Dispatch)}
+		c := &materializedCTE{dispatch: -1}
+		if t.Dispatch {
+			c.dispatch = slices.Index(t.Columns, t.Action)
+		}
 		var s schema
 		var err error
 		stable := b.effects.stable

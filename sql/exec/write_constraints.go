@@ -19,6 +19,8 @@ type constraints struct {
 	checks  []scalar
 	sources []plan.Check       // the definition of each of checks
 	given   []catalog.ColumnID // columns whose values the statement supplied, which an error message may therefore show
+	// policies are the checks of row-level security, which precede all others and raise their errors themselves.
+	policies []scalar
 	// partition is the partition constraint for inserted rows, and router is the router that supplies them. Each may be
 	// nil.
 	partition *partitionCheck
@@ -44,7 +46,11 @@ func (b *builder) constraints(
 		if err != nil {
 			return nil, err
 		}
-		c.checks, c.sources = append(c.checks, compiled), append(c.sources, check)
+		if check.Policy {
+			c.policies = append(c.policies, compiled)
+		} else {
+			c.checks, c.sources = append(c.checks, compiled), append(c.sources, check)
+		}
 	}
 	return c, nil
 }
@@ -73,6 +79,11 @@ func refusesNull(c *catalog.Column) bool {
 
 // test returns the violation of the first row that has one, for example error 23502 or 23514.
 func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
+	for _, policy := range c.policies {
+		if _, err := policy.eval(b, rowsOf(b)); err != nil {
+			return err
+		}
+	}
 	failed, column := b.Length, 0
 	for _, o := range c.notNull {
 		p := c.reader.positions[o]

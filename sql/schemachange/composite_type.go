@@ -90,17 +90,15 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 			return err
 		}
 	}
-	if err := env.storeComposite(ctx, t, n); err != nil {
+	if err := env.storeComposite(ctx, fieldChange{old: t, changed: n}); err != nil {
 		return err
 	}
 	return env.alterTypedTables(ctx, t, s.Commands)
 }
 
-// storeComposite stores a clone of the composite type old whose attributes may have changed.
-func (env *Env) storeComposite(ctx context.Context, old, changed *catalog.Type) error {
-	return env.changeFields(ctx, fieldChange{old: old, changed: changed}, func() error {
-		return env.catalog.Write(ctx, changed)
-	})
+// storeComposite stores a clone of a composite type whose attributes may have changed.
+func (env *Env) storeComposite(ctx context.Context, c fieldChange) error {
+	return env.changeFields(ctx, c, func() error { return env.catalog.Write(ctx, c.changed) })
 }
 
 func (env *Env) renameAttribute(ctx context.Context, t *catalog.Type, s *parser.Rename) error {

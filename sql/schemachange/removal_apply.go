@@ -40,7 +40,17 @@ func (r *removal) apply(ctx context.Context) error {
 		}
 	}
 	var clear clearPayload
+	// A composite type comes last, because the tables that store it are rewritten, and must have lost the indexes and
+	// constraints that use a dropped attribute.
+	var others, composites []catalog.ID
 	for _, id := range slices.Sorted(maps.Keys(parts)) {
+		if t, ok := r.graph.Holder(parts[id][0]).(*catalog.Type); ok && t.Form == catalog.CompositeForm {
+			composites = append(composites, id)
+		} else {
+			others = append(others, id)
+		}
+	}
+	for _, id := range slices.Concat(others, composites) {
 		if err := r.removeParts(ctx, id, parts[id], &clear); err != nil {
 			return err
 		}
@@ -198,7 +208,7 @@ func (r *removal) removeParts(ctx context.Context, id catalog.ID, parts []catalo
 		removePart(changed, part, clear)
 	}
 	if old, ok := holder.(*catalog.Type); ok && old.Form == catalog.CompositeForm {
-		return env.storeComposite(ctx, old, changed.(*catalog.Type))
+		return env.storeComposite(ctx, fieldChange{old: old, changed: changed.(*catalog.Type), isDropped: r.isDropped})
 	}
 	return env.catalog.Write(ctx, changed)
 }

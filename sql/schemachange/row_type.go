@@ -112,6 +112,8 @@ type fieldChange struct {
 	old, changed catalog.Relation
 	// fillsNew is set if existing rows get a default or a computed value for a new column.
 	fillsNew bool
+	// isDropped, which may be nil, reports whether the statement is about to drop a table, so that it is not rewritten.
+	isDropped func(catalog.ID) bool
 }
 
 // changeFields checks that the users of a type allow a change, calls store to store it, and then adapts the users.
@@ -153,7 +155,7 @@ func (env *Env) changeFields(ctx context.Context, c fieldChange, store func() er
 	done := map[catalog.ID]bool{}
 	for _, u := range uses {
 		id := u.user.Head().ID
-		if _, _, stores := u.storedColumn(); !stores || done[id] {
+		if _, _, stores := u.storedColumn(); !stores || done[id] || (c.isDropped != nil && c.isDropped(id)) {
 			continue
 		}
 		done[id] = true

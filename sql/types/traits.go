@@ -58,6 +58,19 @@ const (
 	TimedSample
 	// RowPosition is a window function whose result is the position of the row or of its first peer.
 	RowPosition
+	// Lead and Lag return a value of the row that lies after or before the current one by their second argument, or 1.
+	Lead
+	Lag
+
+	// These compare the bytes of two strings, whatever their collation.
+	BytesLess
+	BytesLessOrEqual
+	BytesGreater
+	BytesGreaterOrEqual
+
+	// Subnet is true only if its first argument lies within the network that is its second. Supernet is the reverse.
+	Subnet
+	Supernet
 )
 
 // Traits is a set of properties of a function.

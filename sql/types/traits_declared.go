@@ -48,8 +48,17 @@ var declarations = []Declaration{
 	{0, SearchesRegexp, `textregexne nameregexne texticregexeq texticregexne nameicregexeq nameicregexne
 		regexp_count regexp_instr regexp_like regexp_match regexp_matches regexp_replace regexp_split_to_array
 		regexp_split_to_table regexp_substr substring(text,text) substring(text,text,text)`},
+	{LikeMatch, 0, "bpcharlike"},
+	{RegexpMatch, 0, "bpcharregexeq"},
 	{StartsWith, SearchesSubstring | Total, "text_starts_with"},
 	{0, SearchesSubstring, `strpos position(text,text) replace split_part string_to_array string_to_table`},
+
+	{BytesLess, 0, "text_pattern_lt bpchar_pattern_lt"},
+	{BytesLessOrEqual, 0, "text_pattern_le bpchar_pattern_le"},
+	{BytesGreater, 0, "text_pattern_gt bpchar_pattern_gt"},
+	{BytesGreaterOrEqual, 0, "text_pattern_ge bpchar_pattern_ge"},
+	{Subnet, 0, "network_sub network_subeq"},
+	{Supernet, 0, "network_sup network_supeq"},
 
 	{Count, Total | IgnoresOrder | ZeroWithoutRows, "count"},
 	{0, ZeroWithoutRows, "regr_count"},
@@ -63,7 +72,9 @@ var declarations = []Declaration{
 	{0, KeepsRows, "array_agg(anyarray) json_object_agg jsonb_object_agg range_agg"},
 	{RowPosition, Total | LooksOnlyBack, "row_number rank()"},
 	{0, Total | LooksOnlyBack, "dense_rank() lag(anyelement)"},
-	{0, Total, "lag lead first_value last_value"},
+	{Lead, Total, "lead"},
+	{Lag, Total, "lag"},
+	{0, Total, "first_value last_value"},
 
 	{Now, FixedInStatement, "now transaction_timestamp statement_timestamp"},
 	{0, FixedInStatement, "current_database"},

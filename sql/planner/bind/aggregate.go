@@ -68,10 +68,6 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 	if !level.clause.aggregates {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.clause.name)
 	}
-	if slices.ContainsFunc(level.mentioned, func(r *relation) bool { return r.recursive }) {
-		return nil, b.fail(e.Position, pgerror.InvalidRecursion,
-			"aggregate functions are not allowed in a recursive query's recursive term")
-	}
 	// An aggregate of an outer query is a constant here, so it may be in the argument of another.
 	if level.insideAggregate {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")

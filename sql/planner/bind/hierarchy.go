@@ -119,9 +119,10 @@ func (m *memberBinder) storedRow(p *plan.Projector, old []plan.TableColumn) ([]p
 }
 
 // publish gives the IDs of the template's row to the values of own, the member's final row, and applies the checks of
-// row-level security. It also returns the template's other checks.
+// row-level security. It also returns the template's other checks, or all of them if the row may move: the policies
+// apply to such a row only after the triggers of its new partition.
 func (m *memberBinder) publish(
-	node plan.Node, row, own []plan.TableColumn, checks []plan.Check,
+	node plan.Node, row, own []plan.TableColumn, checks []plan.Check, mayMove bool,
 ) (plan.Node, []plan.Check) {
 	p := m.b.NewProjector(node)
 	for _, c := range row {
@@ -136,7 +137,7 @@ func (m *memberBinder) publish(
 	var policies []plan.Scalar
 	var rest []plan.Check
 	for _, k := range checks {
-		if k.Policy {
+		if k.Policy && !mayMove {
 			policies = append(policies, k.Expr)
 		} else {
 			rest = append(rest, k)
@@ -173,7 +174,7 @@ func (m *memberBinder) insert(template *plan.Insert) (plan.Node, error) {
 		return nil, err
 	}
 	n := &plan.Insert{Table: t, Supplied: template.Supplied}
-	n.Input, n.Checks = m.publish(x.node, template.Row, x.row, template.Checks)
+	n.Input, n.Checks = m.publish(x.node, template.Row, x.row, template.Checks, false)
 	x.row = m.renumber(x.row, template.Row)
 	checks, err := b.checks(t, x.row)
 	if err != nil {
@@ -245,7 +246,7 @@ func (m *memberBinder) update(template *plan.Update) (plan.Node, error) {
 	unread := m.skipUnused(late, n, n.ChangedIndexes(), n.ChangesPartitionKey || t.Triggers.SeeRows(catalog.OnUpdate),
 		n.Assigns)
 	n.Old, n.New = plan.WithoutColumns(n.Old, unread), plan.WithoutColumns(n.New, unread)
-	input, checks := m.publish(n.Input, template.New, n.New, template.Checks)
+	input, checks := m.publish(n.Input, template.New, n.New, template.Checks, n.ChangesPartitionKey)
 	n.Input, n.Checks, n.Supplied = input, append(n.Checks, checks...), template.Supplied
 	return n, nil
 }

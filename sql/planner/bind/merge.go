@@ -187,7 +187,7 @@ func (m *mergeBinder) weight(number int) int {
 func (m *mergeBinder) withTriggers(statement plan.Node, need catalog.Privileges) plan.Node {
 	if m.b.routines.volatile ||
 		slices.ContainsFunc(m.table.Triggers, func(t catalog.Trigger) bool { return t.ForEachRow }) {
-		m.joined.Dispatch = m.number
+		m.joined.Dispatch = true
 	}
 	n := plan.StatementTriggers{Input: statement, Table: m.table}
 	if need&catalog.MayInsert != 0 {
@@ -288,7 +288,8 @@ func (m *mergeBinder) join(s *scope) error {
 		return err
 	}
 	node = p.Finish()
-	m.joined = plan.WithQuery{CTE: &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output())}, Query: node}
+	m.joined.CTE = &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output()), Action: m.number}
+	m.joined.Query = node
 	return nil
 }
 
@@ -442,11 +443,18 @@ func (m *mergeBinder) action(c *parser.MergeClause, number int) (plan.WithQuery,
 	}
 	p := m.b.NewProjector(node)
 	out.Columns, _ = m.freshColumns()
+	var used plan.ColumnSet
+	for _, column := range m.returned {
+		plan.AddColumns(&used, column.value)
+	}
 	for i, id := range m.joined.Columns {
-		p.Items = append(p.Items, plan.Item{ID: out.Columns[i], Value: m.b.Variable(fresh[id])})
+		var value plan.Scalar = &plan.Constant{Value: types.DNull, T: m.b.TypeOf(id)}
 		if id == m.number {
-			p.Items[i].Value = integer(int64(m.weight(number) * number))
+			value = integer(int64(m.weight(number) * number))
+		} else if used.Has(id) { // Computing another column of the source might fail.
+			value = m.b.Variable(fresh[id])
 		}
+		p.Items = append(p.Items, plan.Item{ID: out.Columns[i], Value: value})
 	}
 	out.Query = p.Finish()
 	return out, nil

@@ -99,6 +99,11 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 	if err := q.group(); err != nil {
 		return nil, err
 	}
+	isRecursive := slices.ContainsFunc(q.s.mentioned, func(r *relation) bool { return r.recursive })
+	if isRecursive && len(q.s.aggregates) > 0 {
+		return nil, b.fail(q.s.aggregates[0].call.Position, pgerror.InvalidRecursion,
+			"aggregate functions are not allowed in a recursive query's recursive term")
+	}
 	q.windows()
 	return q.finish()
 }

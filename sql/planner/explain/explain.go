@@ -239,7 +239,24 @@ func (e *explainer) actual(x *explained) *plan.ActualStats {
 	case x.node == nil:
 		return nil
 	}
+	if fetch, ok := x.node.(*plan.IndexJoin); ok {
+		return withEntries(e.stats(fetch), e.stats(fetch.Input))
+	}
 	return e.stats(x.node)
+}
+
+// withEntries adds the reads of an index to the measurements of the IndexJoin that is shown as one node with them.
+func withEntries(fetch, index *plan.ActualStats) *plan.ActualStats {
+	if fetch == nil || index == nil || index.Reads == nil {
+		return fetch
+	}
+	both, reads := *fetch, *index.Reads
+	if r := fetch.Reads; r != nil {
+		reads.Pairs, reads.Bytes = reads.Pairs+r.Pairs, reads.Bytes+r.Bytes
+		reads.NetworkBytes, reads.LockWait = reads.NetworkBytes+r.NetworkBytes, reads.LockWait+r.LockWait
+	}
+	both.Reads = &reads
+	return &both
 }
 
 // actualLookups derives the measurements of a join's lookups, which run once for each input row, from those of the join

@@ -447,16 +447,18 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 			continue
 		}
 		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
+		if _, constant := x.Array.(*plan.Constant); constant || !o.usableValue(x.Array, own) {
+			continue
+		}
 		column := indexedColumn(x.Left, own)
-		if _, constant := x.Array.(*plan.Constant); column == nil || constant || !o.usableValue(x.Array, own) ||
-			!indexBeginsWith(scan, column.ID) {
+		if (column == nil || !indexBeginsWith(scan, column.ID)) && !o.isKeyExpression(scan, x.Left) {
 			continue
 		}
 		unnest, err := types.ResolveFunction("unnest", []*types.T{x.Array.Type()}, nil, false)
 		if err != nil {
 			continue
 		}
-		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(column.ID, x.Array)
+		id, length := o.NewColumn("unnest", x.Array.Type().Elem), o.arrayLength(scan.Columns[0].ID, x.Array)
 		elements := costed(
 			&plan.FunctionScan{
 				Sets: []plan.SetItem{

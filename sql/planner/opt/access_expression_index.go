@@ -78,6 +78,17 @@ func hasExpressionKey(t *catalog.Table) bool {
 	})
 }
 
+// isKeyExpression reports whether s is an expression among the keys of an index that a scan may read.
+func (o *optimizer) isKeyExpression(scan *plan.Scan, s plan.Scalar) bool {
+	if !hasExpressionKey(scan.Table) {
+		return false
+	}
+	return slices.ContainsFunc(o.indexesFor(scan, scan.Filter), func(ix *catalog.Index) bool {
+		columns, seen := o.matchIndexExpressions(scan, ix, []plan.Scalar{s})
+		return indexedColumn(seen[0], plan.ColumnSetOf(plan.TableColumnIDs(columns[len(scan.Columns):])...)) != nil
+	})
+}
+
 func isExpression(t *catalog.Table, key catalog.IndexColumn) bool {
 	column := t.Column(key.Column)
 	return column != nil && column.Computed != ""

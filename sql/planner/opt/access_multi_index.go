@@ -26,17 +26,15 @@ func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan,
 	o.addIndexIntersection(c, g, scan, constraints)
 }
 
-// keyScan plans a scan for the primary keys of the rows that satisfy conditions. It returns nil if the conditions do
-// not constrain the first column of any index.
+// keyScan plans a scan for the primary keys of the rows that satisfy conditions. It returns nil unless the conditions
+// constrain the first key of an index, or imply the predicate of a partial one.
 func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Node, []plan.ColumnID) {
 	if i := slices.IndexFunc(scan.Filter, plan.IsUnexpired); i >= 0 && slices.ContainsFunc(conditions, mayFail) {
 		conditions = append(slices.Clip(conditions), scan.Filter[i])
 	}
 	constraints := o.constraintsOf(scan.Columns, conditions)
-	if !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
-		first := plan.FindColumn(scan.Columns, ix.Columns[0].Column)
-		return first != 0 &&
-			slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
+	if !slices.ContainsFunc(o.indexesFor(scan, conditions), func(ix *catalog.Index) bool {
+		return ix.Predicate != 0 || o.pathFor(scan, ix, conditions, constraints).columns > 0
 	}) && o.searchFor(scan, conditions, conditions) == nil {
 		return nil, nil
 	}

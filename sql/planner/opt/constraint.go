@@ -120,7 +120,10 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if len(x.Arguments) != 2 {
 		return nil
 	}
-	name, column, value := x.Function.Comparison(), indexedColumn(x.Arguments[0], own), x.Arguments[1]
+	if m := x.Function.Meaning; m == types.Subnet || m == types.Supernet {
+		return o.constrainSubnet(x, own)
+	}
+	name, column, value := keyComparison(x.Function), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {
 		column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]
 		if column == nil {
@@ -161,6 +164,48 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	return nil
 }
 
+var byteComparisons = map[types.Meaning]types.Comparison{
+	types.BytesLess: "<", types.BytesLessOrEqual: "<=", types.BytesGreater: ">", types.BytesGreaterOrEqual: ">=",
+}
+
+// keyComparison returns the comparison in the order of an index that a binary function makes, or "".
+func keyComparison(f *types.Bound) types.Comparison {
+	if name := byteComparisons[f.Meaning]; name != "" && !f.Args[0].Collation.IsLinguistic() {
+		return name
+	}
+	return f.Comparison()
+}
+
+// constrainSubnet derives the range from the first to the last address of a network for address << network.
+func (o *optimizer) constrainSubnet(x *plan.Call, own plan.ColumnSet) *constraint {
+	address, network := x.Arguments[0], x.Arguments[1]
+	if x.Function.Meaning == types.Supernet {
+		address, network = network, address
+	}
+	column := indexedColumn(address, own)
+	if column == nil || !o.usableValue(network, own) {
+		return nil
+	}
+	first := o.relabel(o.builtInCall("network", network), network.Type())
+	last := o.builtInCall("set_masklen", o.builtInCall("broadcast", network),
+		&plan.Constant{Value: types.Int(-1), T: types.Int4})
+	return &constraint{
+		column: column.ID, low: &plan.Bound{Value: first, Inclusive: true},
+		high: &plan.Bound{Value: last, Inclusive: true},
+	}
+}
+
+// builtInCall returns the folded call of a function of pg_catalog that takes exactly the types of the arguments.
+func (o *optimizer) builtInCall(name string, arguments ...plan.Scalar) plan.Scalar {
+	ts := make([]*types.T, len(arguments))
+	for i, a := range arguments {
+		ts[i] = a.Type()
+	}
+	f, err := types.ResolveFunction(name, ts, nil, false)
+	o.Check(err)
+	return o.binder.Fold(&plan.Call{Function: f, Arguments: arguments})
+}
+
 func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
 	if column == nil || x.Negated {
@@ -184,10 +229,11 @@ func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint 
 	return c
 }
 
-// constrainArray treats column = ANY (array) as an IN list if the array is a constant or an ARRAY constructor.
+// constrainArray treats column = ANY (array) as an IN list if the array is a constant or an ARRAY constructor, and
+// column < ANY (array) as a comparison with the greatest element.
 func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
-	if column == nil || x.All || !x.Operator.IsEquality() {
+	if column == nil || x.All || !(x.Operator.IsEquality() || isInequality(x.Operator)) {
 		return nil
 	}
 	var items []plan.Scalar
@@ -208,7 +254,21 @@ func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constrai
 	default:
 		return nil
 	}
-	return o.constrainIn(&plan.InList{Left: x.Left, Items: items}, own)
+	if x.Operator.IsEquality() || len(items) == 0 {
+		return o.constrainIn(&plan.InList{Left: x.Left, Items: items}, own)
+	}
+	t := x.Array.Type().Elem
+	if t.IsCollatable() && !t.CollatesLike(x.Left.Type()) {
+		return nil
+	}
+	loosest := o.binder.Fold(&plan.Extremum{Arguments: items, Least: x.Operator.Comparison()[0] == '>', T: t})
+	return o.constrainCall(&plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, loosest}}, own)
+}
+
+// isInequality reports whether f is one of the comparisons <, <=, > and >=.
+func isInequality(f *types.Bound) bool {
+	name := f.Comparison()
+	return name != "" && name != types.NotEqual && !f.IsEquality()
 }
 
 var integerLimits = map[types.OID][2]int64{

@@ -386,8 +386,11 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 		return false
 	}
 	return sorts(p.rightTree) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
-		id := comparedColumn(s)
-		return id != 0 && indexBeginsWith(p.rightTree, id)
+		if id := comparedColumn(s); id != 0 {
+			return indexBeginsWith(p.rightTree, id)
+		}
+		scan, ok := p.rightTree.(*plan.Scan)
+		return ok && o.isKeyExpression(scan, s)
 	})
 }
 

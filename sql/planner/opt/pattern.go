@@ -86,12 +86,17 @@ func isPrefix(c plan.Scalar) bool {
 // constrainPattern derives a range from the fixed prefix of a pattern. For example, LIKE 'abc%' gives ['abc', 'abd').
 func constrainPattern(x *plan.Call, column *plan.Variable) *constraint {
 	k, ok := x.Arguments[1].(*plan.Constant)
-	if !ok || k.Value.Null || !plan.IsText(column.T) || column.T.Collation.IsNondeterministic() {
+	isPadded := column.T.OID == types.BPCharOID
+	isString := plan.IsText(column.T) || column.T.OID == types.NameOID || isPadded
+	if !ok || k.Value.Null || !isString || column.T.Collation.IsNondeterministic() {
 		return nil
 	}
 	constant := func(s string) plan.Scalar { return &plan.Constant{Value: types.String(s), T: column.T.WithTypmod(-1)} }
 	prefix, kind := fixedPrefix(x.Function.Meaning, k.Value.S)
-	if kind == nothingAfter {
+	if isPadded {
+		// A pattern sees the trailing spaces, whereas an index ignores them, also in its bounds.
+		prefix = prefix[:strings.IndexFunc(prefix+" ", func(c rune) bool { return c <= ' ' })]
+	} else if kind == nothingAfter {
 		return &constraint{column: column.ID, equal: []plan.Scalar{constant(prefix)}, exact: true}
 	}
 	if prefix == "" {

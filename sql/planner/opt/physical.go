@@ -90,25 +90,42 @@ func (o *optimizer) planOther(g *group) plan.Node {
 	return costed(n, rows, startup, cost+rows*0.1)
 }
 
-// addMergeUnion adds a candidate for UNION ALL that merges its inputs in the required order.
+// addMergeUnion adds a candidate for UNION that merges its inputs in the required order. Without ALL, they are sorted
+// by the other columns too, so that duplicates are adjacent.
 func (o *optimizer) addMergeUnion(c *candidates, g *group, x *plan.SetOperation) {
-	if x.Operator != plan.Union || !x.All || len(c.order) == 0 || !g.hasKeys(c.order) || plan.NodeIsVolatile(x) {
+	if x.Operator != plan.Union || len(c.order) == 0 || !g.hasKeys(c.order) || plan.NodeIsVolatile(x) {
 		return
 	}
+	n := *x
+	n.All, n.Order = true, c.order
+	if !x.All {
+		ordered := plan.ColumnSetOf(plan.KeyColumns(c.order)...)
+		for _, id := range x.Columns {
+			if !ordered.Has(id) {
+				n.Order = append(slices.Clip(n.Order), plan.OrderKey{ID: id})
+			}
+		}
+	}
 	side := func(in *group, columns []plan.ColumnID) plan.Node {
-		order := slices.Clone(c.order)
+		order := slices.Clone(n.Order)
 		for i := range order {
 			order[i].ID = columns[slices.Index(x.Columns, order[i].ID)]
 		}
 		return o.best(in, required{order: order, fraction: c.fraction})
 	}
-	n := *x
-	n.Left, n.Right, n.Order = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns), c.order
+	n.Left, n.Right = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
 	// If both inputs must be sorted first, one sort is simpler.
-	if l.Startup+r.Startup < (l.Cost+r.Cost)/2 && o.Apply(plan.MergeUnion) {
-		c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost))
+	if l.Startup+r.Startup >= (l.Cost+r.Cost)/2 || !o.Apply(plan.MergeUnion) {
+		return
 	}
+	merged := costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost)
+	if x.All {
+		c.add(merged)
+		return
+	}
+	distinct := &plan.DistinctRows{Input: merged, On: x.Columns, Ordered: true}
+	c.add(costed(distinct, n.Rows, n.Startup, n.Cost+(l.Rows+r.Rows)*orderedCost))
 }
 
 // planScalar plans the subqueries in an expression, each only once.
@@ -369,17 +386,12 @@ func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 // planExtrema plans an aggregation that consists only of min and max by reading one entry from the end of an index for
 // each. It returns nil if an aggregate has no suitable index.
 func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
-	input, items := x.Input, []plan.Item(nil)
-	if p, ok := input.(*plan.Project); ok {
-		input, items = p.Input, p.Items
-	}
-	scan, ok := input.(*plan.Scan)
-	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 || (items != nil && plan.NodeIsVolatile(x.Input)) {
+	if len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 {
 		return nil
 	}
 	var all plan.Node
 	for _, a := range x.Aggregates {
-		n := o.planExtremum(scan, items, a)
+		n := o.planExtremum(x.Input, a)
 		if n == nil {
 			return nil
 		}
@@ -393,13 +405,27 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 	return all
 }
 
-// planExtremum plans one aggregate for planExtrema. Its argument is a column of the scan or one of the items.
-func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.AggregateItem) plan.Node {
-	greatest := a.Function.Meaning == types.Max
-	if (!greatest && a.Function.Meaning != types.Min) || a.Filter != 0 || len(a.OrderBy) > 0 {
+// extremumRows returns the rows of an aggregation's input in which the column id is not NULL, or nil if no index can
+// provide them in order. The input must be a scan or UNION ALL, with or without a projection.
+func (o *optimizer) extremumRows(input plan.Node, id plan.ColumnID) plan.Node {
+	// For a row, IS NOT NULL would also reject a value with a NULL field.
+	isRow := o.TypeOf(id).Family == types.TupleFamily
+	if union, ok := unprojected(input).(*plan.SetOperation); ok {
+		if union.Operator != plan.Union || !union.All || isRow || !rerunnable(input) {
+			return nil
+		}
+		notNull := &plan.IsNull{Argument: o.Variable(id), Negated: true}
+		return o.prune(o.push(input, []plan.Scalar{notNull}), plan.ColumnSetOf(id))
+	}
+	var items []plan.Item
+	if p, ok := input.(*plan.Project); ok && !plan.NodeIsVolatile(p) {
+		input, items = p.Input, p.Items
+	}
+	scan, ok := input.(*plan.Scan)
+	if !ok {
 		return nil
 	}
-	c, id := *scan, a.Arguments[0]
+	c := *scan
 	var rows plan.Node = &c
 	var value plan.Scalar = o.Variable(id)
 	at := slices.IndexFunc(items, func(i plan.Item) bool { return i.ID == id })
@@ -409,12 +435,26 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 		return nil
 	}
 	if at >= 0 || !plan.ColumnNeverNull(scan, id) {
-		if value.Type().Family == types.TupleFamily {
-			return nil // IS NOT NULL would also reject a value with a NULL field.
+		if isRow {
+			return nil
 		}
 		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: value, Negated: true})
 	}
 	c.Columns = keepColumns(scan.Columns, withScalars(plan.ColumnsOf(value), c.Filter))
+	return rows
+}
+
+// planExtremum plans one aggregate for planExtrema.
+func (o *optimizer) planExtremum(input plan.Node, a plan.AggregateItem) plan.Node {
+	greatest := a.Function.Meaning == types.Max
+	if (!greatest && a.Function.Meaning != types.Min) || a.Filter != 0 || len(a.OrderBy) > 0 {
+		return nil
+	}
+	id := a.Arguments[0]
+	rows := o.extremumRows(input, id)
+	if rows == nil {
+		return nil
+	}
 	key := plan.OrderKey{ID: id, Descending: greatest, NullsFirst: greatest}
 	g := o.groupOf(rows)
 	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})

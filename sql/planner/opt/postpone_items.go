@@ -87,14 +87,14 @@ func (o *optimizer) postponeIn(n plan.Node, use columnUse) postponed {
 		if use.limited {
 			return o.postponeInSort(x, use)
 		}
-	case *plan.LockRows: // Its recheck, which normalize derives from the tree below, may replace any locked column.
-		use = use.with(plan.ColumnSet{})
-		for _, t := range x.Tables {
-			use.all.AddAll(plan.TableColumnIDs(t.Columns))
-		}
+	case *plan.LockRows:
+		return o.postponeInLock(x, use)
 	case *plan.With:
 		if o.canInlineWith(x) {
 			return o.postponeIn(o.inlineWith(x), use)
+		}
+		if len(x.CTEs) > 0 && x.CTEs[0].Action != 0 {
+			return o.postponeInMerge(x, use)
 		}
 	}
 	limit, isLimit := n.(*plan.Limit)
@@ -121,7 +121,6 @@ func (o *optimizer) postponeInProject(x *plan.Project, use columnUse) postponed 
 	below.limited = use.limited
 	for _, i := range items {
 		plan.AddColumns(&below.all, i.Value)
-		addCorrelations(&below.always, i.Value)
 		if use.always.Has(i.ID) {
 			addUnconditional(&below.always, i.Value)
 		} else if use.late.Has(i.ID) {
@@ -164,9 +163,15 @@ func (o *optimizer) postponeInProject(x *plan.Project, use columnUse) postponed 
 
 func measureItem(i plan.Item, lower map[plan.ColumnID]postponedItem) postponedItem {
 	m := postponedItem{Item: i, size: plan.SizeOf(i.Value, maxSubstitutionGrowth), cost: plan.EvaluationCost(i.Value)}
+	add := func(id plan.ColumnID) { m.size, m.cost = m.size+lower[id].size, m.cost+lower[id].cost }
 	plan.Walk(i.Value, func(s plan.Scalar) {
-		if v, ok := s.(*plan.Variable); ok {
-			m.size, m.cost = m.size+lower[v.ID].size, m.cost+lower[v.ID].cost
+		switch x := s.(type) {
+		case *plan.Variable:
+			add(x.ID)
+		case *plan.Subquery:
+			for _, id := range x.Outer {
+				add(id)
+			}
 		}
 	})
 	return m
@@ -176,7 +181,6 @@ func (o *optimizer) postponeInFilter(x *plan.Filter, use columnUse) postponed {
 	below := columnUse{all: withScalars(use.all, x.Conditions)}
 	for _, c := range x.Conditions {
 		addUnconditional(&below.always, c)
-		addCorrelations(&below.always, c)
 	}
 	p := o.postponeIn(x.Input, below)
 	p.node = plan.MapNode(x, func(plan.Node) plan.Node { return p.node }, o.substitution(p.byID()))
@@ -192,6 +196,57 @@ func (o *optimizer) postponeInSort(x *plan.Sort, use columnUse) postponed {
 		n.(*plan.Project).AfterSort = true
 	}
 	return postponed{node: p.node}
+}
+
+func (o *optimizer) postponeInLock(x *plan.LockRows, use columnUse) postponed {
+	below := use.with(neededOfInput(x, 0, plan.ColumnSet{}))
+	for _, t := range x.Tables { // The recheck, which normalize derives from the tree below, may replace any of them.
+		below.all.AddAll(plan.TableColumnIDs(t.Columns))
+	}
+	p := o.postponeIn(x.Input, below)
+	p.node = plan.MapNode(x, func(plan.Node) plan.Node { return p.node }, keepScalar)
+	return p
+}
+
+// postponeInMerge carries items from the join of a MERGE, which is its first CTE, into the actions that read it.
+func (o *optimizer) postponeInMerge(x *plan.With, use columnUse) postponed {
+	join := x.CTEs[0]
+	p := o.postponeIn(join.Query,
+		columnUse{all: plan.ColumnSetOf(join.Columns...), always: plan.ColumnSetOf(join.Action)})
+	narrow, pending := *join.CTE, p.byID()
+	narrow.Columns = plan.UniqueIDs(p.node.Output())
+	substitute := o.substitution(pending)
+	var readJoin func(n plan.Node) plan.Node
+	readJoin = func(n plan.Node) plan.Node {
+		scan, ok := n.(*plan.CTEScan)
+		if !ok || scan.CTE != join.CTE {
+			return plan.MapNode(n, readJoin, keepScalar)
+		}
+		rows, values := &plan.CTEScan{CTE: &narrow}, map[plan.ColumnID]plan.Scalar{}
+		for _, id := range narrow.Columns {
+			var own plan.ColumnID
+			if at := slices.Index(join.Columns, id); at >= 0 {
+				own = scan.Columns[at]
+			} else {
+				own = o.NewColumn(o.Metadata[id-1].Name, o.TypeOf(id))
+			}
+			rows.Columns, values[id] = append(rows.Columns, own), o.Variable(own)
+		}
+		project := &plan.Project{Input: rows, Keep: rows.Columns}
+		for at, id := range join.Columns {
+			if item, ok := pending[id]; ok {
+				value := plan.Substitute(substitute(item.Value), values)
+				project.Items = append(project.Items, plan.Item{ID: scan.Columns[at], Value: value})
+			}
+		}
+		return project
+	}
+	with := &plan.With{CTEs: []plan.WithQuery{{CTE: &narrow, Query: p.node}}, Input: o.postponeItems(x.Input, use.all)}
+	for _, action := range x.CTEs[1:] {
+		action.Query = o.postponeItems(readJoin(action.Query), plan.ColumnSetOf(action.Columns...))
+		with.CTEs = append(with.CTEs, action)
+	}
+	return postponed{node: with}
 }
 
 func (o *optimizer) postponeInJoin(x *plan.Join, use columnUse) postponed {
@@ -422,11 +477,15 @@ func (o *optimizer) substitution(items map[plan.ColumnID]postponedItem) func(pla
 	return func(s plan.Scalar) plan.Scalar { return plan.MapScalar(s, replace) }
 }
 
-// addUnconditional adds the columns that each evaluation of s uses, apart from the outer columns of its subqueries.
+// addUnconditional adds the columns that each evaluation of s uses. They include the outer columns of a subquery,
+// because a copy of an expression within it would be evaluated for each of its rows.
 func addUnconditional(set *plan.ColumnSet, s plan.Scalar) {
 	switch x := s.(type) {
 	case *plan.Variable:
 		set.Add(x.ID)
+	case *plan.Subquery:
+		set.AddAll(x.Outer)
+		plan.VisitChildren(s, func(operand plan.Scalar) { addUnconditional(set, operand) })
 	case *plan.Case:
 		if len(x.Whens) > 0 {
 			addUnconditional(set, x.Whens[0].Condition)
@@ -442,16 +501,6 @@ func addUnconditional(set *plan.ColumnSet, s plan.Scalar) {
 	default:
 		plan.VisitChildren(s, func(operand plan.Scalar) { addUnconditional(set, operand) })
 	}
-}
-
-// addCorrelations adds the outer columns of the subqueries in s. They count as always used, because a copy of an
-// expression within a subquery would be evaluated for each row of that.
-func addCorrelations(set *plan.ColumnSet, s plan.Scalar) {
-	plan.Walk(s, func(x plan.Scalar) {
-		if q, ok := x.(*plan.Subquery); ok {
-			set.AddAll(q.Outer)
-		}
-	})
 }
 
 func callsRoutine(s plan.Scalar) bool {

@@ -45,7 +45,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 			own[i] = o.compareDates(c)
 		}
 		own = o.withTIDRange(x, own)
-		if slices.ContainsFunc(own, plan.IsNeverTrue) {
+		if slices.ContainsFunc(own, func(c plan.Scalar) bool { return plan.IsNeverTrue(c) || seeksNoNull(x, c) }) {
 			return emptyNode(n)
 		}
 		if len(own) > 0 {
@@ -128,6 +128,16 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 	}
 	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
 		conditions)
+}
+
+// seeksNoNull reports whether a condition is IS NULL of a column of a scan that cannot be NULL.
+func seeksNoNull(scan *plan.Scan, c plan.Scalar) bool {
+	test, ok := c.(*plan.IsNull)
+	if !ok || test.Negated {
+		return false
+	}
+	v, ok := test.Argument.(*plan.Variable)
+	return ok && v.T.Family != types.TupleFamily && plan.ColumnNeverNull(scan, v.ID)
 }
 
 // withEqualValues adds $1 = $2 to conditions such as a = $1 and a = $2. The scan then reads nothing if that is false.

@@ -13,6 +13,7 @@ import (
 //
 //	$1 IS NULL OR author = $1        an optional filter, also written with COALESCE or CASE
 //	email LIKE $1                    the pattern may begin with a fixed prefix
+//	at < ANY ($1)                    the greatest element is a bound
 //	state = $1                       the value may imply the predicate of a partial index
 //	id % $1 = $2                     the value may make an expression equal to the key of an index
 //
@@ -163,10 +164,13 @@ func (o *optimizer) withNullness(s plan.Scalar) plan.Scalar {
 // minSpecializedRows is the size of a table from which a pattern or an optional filter is worth a plan of its own.
 const minSpecializedRows = 1000
 
-// choosesIndex reports whether a condition on an indexed column is a pattern or an optional filter.
+// choosesIndex reports whether a condition on an indexed column is a pattern, an inequality with the elements of an
+// array, or an optional filter.
 func (o *optimizer) choosesIndex(c plan.Scalar) bool {
 	hasFixedPattern := isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty()
-	if !hasFixedPattern && !choosesByParameter(c) {
+	array, ok := c.(*plan.AnyAll)
+	hasFixedBounds := ok && !array.All && isInequality(array.Operator) && plan.ColumnsOf(array.Array).Empty()
+	if !hasFixedPattern && !hasFixedBounds && !choosesByParameter(c) {
 		return false
 	}
 	used := plan.ColumnsOf(c)

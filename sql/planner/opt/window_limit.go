@@ -1,52 +1,127 @@
 package opt
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// limitWindow rewrites a Limit over window functions that do not look at later rows, such as a running total. If the
-// query wants its rows in the window's order, the functions need only the first rows and their peers:
+// limitWindow rewrites a Limit over window functions. If the query wants its rows in the window's order, a running total
+// needs only the first rows and their peers, lead() a few more, and any other function the rest of their partitions:
 //
 //	Limit(n) → Sort(k) → Window(ORDER BY k)   becomes   … → Window(ORDER BY k) → Limit(n, WITH TIES) → Sort(k)
 func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 	count := x.Count
 	if n, known := plan.ConstantLimit(x); known {
-		count = &plan.Constant{Value: types.Int(n), T: types.Int8}
+		count = bigint(n)
 	} else if _, isParameter := count.(*plan.Parameter); !isParameter || x.Offset != nil {
 		return x
 	}
 	if x.WithTies {
 		return x
 	}
-	var rewrite func(n plan.Node, sort *plan.Sort) plan.Node
-	rewrite = func(n plan.Node, sort *plan.Sort) plan.Node {
+	var sort *plan.Sort
+	for n := x.Input; ; n = n.Inputs()[0] {
 		switch y := n.(type) {
 		case *plan.Sort:
 			if sort != nil {
-				return n
+				return x
 			}
 			sort = y
 		case *plan.Project:
 			if slices.ContainsFunc(y.Items, func(i plan.Item) bool { return plan.IsVolatile(i.Value) }) {
-				return n
+				return x
 			}
 		case *plan.Window:
-			if !canStopEarly(y) || (sort != nil && !o.hasWindowOrder(sort, y)) || !o.Apply(plan.LimitWindow) {
-				return n
-			}
-			w := *y
-			first := firstRowsOf(y, count)
-			first.Approximate, w.Input = !slices.ContainsFunc(y.Functions, readsFrame), first
-			return &w
+			return o.limitWindowInput(x, sort, y, count)
 		default:
-			return n
+			return x
 		}
-		return plan.MapNode(n, func(in plan.Node) plan.Node { return rewrite(in, sort) }, keepScalar)
 	}
-	return plan.MapNode(x, func(in plan.Node) plan.Node { return rewrite(in, nil) }, keepScalar)
+}
+
+// limitWindowInput is limitWindow for the Window w below x, with the Sort between them, which may be nil.
+func (o *optimizer) limitWindowInput(x *plan.Limit, sort *plan.Sort, w *plan.Window, count plan.Scalar) plan.Node {
+	keys, hasOrder := o.keysOfFirstRows(sort, w)
+	ahead, isBounded := o.rowsAhead(w)
+	var needless *plan.Sort
+	switch {
+	case !isBounded || (ahead > 0 && !hasOrder):
+		keys = keys[:min(len(keys), len(w.PartitionBy))]
+	case ahead > 0:
+		// The last rows lack their successors. They must stay behind their peers, which a sort does not ensure.
+		needless = sort
+		most := &plan.Extremum{Arguments: []plan.Scalar{count, bigint(math.MaxInt64 - ahead)}, Least: true, T: types.Int8}
+		count = o.builtInCall("int8pl", o.binder.Fold(most), bigint(ahead))
+	}
+	if len(keys) == 0 || !o.Apply(plan.LimitWindow) {
+		return x
+	}
+	first := firstRowsOf(w, keys, count)
+	first.Approximate = ahead == 0 && isBounded && len(w.PartitionBy) == 0 &&
+		!slices.ContainsFunc(w.Functions, readsFrame) && len(keys) == len(w.OrderBy)
+	var rewrite func(n plan.Node) plan.Node
+	rewrite = func(n plan.Node) plan.Node {
+		switch n {
+		case w:
+			return plan.MapNode(w, func(plan.Node) plan.Node { return first }, keepScalar)
+		case needless:
+			return rewrite(needless.Input)
+		}
+		return plan.MapNode(n, rewrite, keepScalar)
+	}
+	return rewrite(x)
+}
+
+func bigint(n int64) plan.Scalar { return &plan.Constant{Value: types.Int(n), T: types.Int8} }
+
+// keysOfFirstRows returns the keys of a Window, beginning with its partitioning, as far as they agree with a Sort above
+// it, which may be nil. hasOrder is set if the Window yields its rows in the order of the Sort.
+func (o *optimizer) keysOfFirstRows(sort *plan.Sort, w *plan.Window) (keys []plan.OrderKey, hasOrder bool) {
+	for _, id := range w.PartitionBy {
+		keys = append(keys, plan.OrderKey{ID: id})
+	}
+	keys = append(keys, w.OrderBy...)
+	if sort == nil {
+		return keys, true
+	}
+	hasOrder = len(sort.Keys) <= len(keys)
+	for i, wanted := range sort.Keys[:min(len(keys), len(sort.Keys))] {
+		sortsAlike := wanted.Descending == keys[i].Descending && wanted.NullsFirst == keys[i].NullsFirst
+		if !o.isSameKey(sort, wanted.ID, w, keys[i].ID) || (!sortsAlike && i >= len(w.PartitionBy)) {
+			return keys[:i], false
+		}
+		keys[i].Descending, keys[i].NullsFirst, hasOrder = wanted.Descending, wanted.NullsFirst, hasOrder && sortsAlike
+	}
+	return keys, hasOrder
+}
+
+// rowsAhead returns how many rows after the peers of the current one the functions of a Window need. It returns false
+// if they may need the rest of the partition.
+func (o *optimizer) rowsAhead(w *plan.Window) (rows int64, _ bool) {
+	for _, f := range w.Functions {
+		if !looksAhead(f) {
+			continue
+		}
+		if f.Function.Meaning != types.Lead && f.Function.Meaning != types.Lag {
+			return 0, false
+		}
+		offset := int64(1)
+		if len(f.Arguments) > 1 {
+			k, ok := o.projectedValue(w.Input, f.Arguments[1]).(*plan.Constant)
+			if !ok || k.Value.Null {
+				return 0, false
+			}
+			offset = k.Value.I
+		}
+		if f.Function.Meaning == types.Lag {
+			offset = -offset
+		}
+		rows = max(rows, offset)
+	}
+	return rows, true
 }
 
 // canStopEarly reports whether the first results of a Window depend only on its first rows and their peers.
@@ -54,10 +129,9 @@ func canStopEarly(w *plan.Window) bool {
 	return len(w.PartitionBy) == 0 && len(w.OrderBy) > 0 && !slices.ContainsFunc(w.Functions, looksAhead)
 }
 
-// firstRowsOf returns the first count rows of the input of a Window in its order, and their peers.
-func firstRowsOf(w *plan.Window, count plan.Scalar) *plan.Limit {
-	sorted := &plan.Sort{Input: w.Input, Keys: w.OrderBy}
-	return &plan.Limit{Input: sorted, Count: count, WithTies: true, Keys: w.OrderBy}
+// firstRowsOf returns the first count rows of the input of a Window in an order, and their ties.
+func firstRowsOf(w *plan.Window, keys []plan.OrderKey, count plan.Scalar) *plan.Limit {
+	return &plan.Limit{Input: &plan.Sort{Input: w.Input, Keys: keys}, Count: count, WithTies: true, Keys: keys}
 }
 
 // limitByPosition returns the input of a Window without the rows that a condition such as row_number() OVER (…) <= 20
@@ -83,24 +157,18 @@ func (o *optimizer) limitByPosition(w *plan.Window, conditions []plan.Scalar) pl
 			last = k.equal[0]
 		}
 		if last != nil && plan.IsConstant(last) && !plan.HasSubquery(last) && o.Apply(plan.LimitWindow) {
-			none := &plan.Constant{Value: types.Int(0), T: types.Int8}
-			return firstRowsOf(w, o.binder.Fold(&plan.Extremum{Arguments: []plan.Scalar{last, none}, T: types.Int8}))
+			count := &plan.Extremum{Arguments: []plan.Scalar{last, bigint(0)}, T: types.Int8}
+			return firstRowsOf(w, w.OrderBy, o.binder.Fold(count))
 		}
 	}
 	return w.Input
 }
 
-// hasWindowOrder reports whether a Sort above a Window has its order. Each may compute the keys for itself.
-func (o *optimizer) hasWindowOrder(sort *plan.Sort, w *plan.Window) bool {
-	return slices.EqualFunc(sort.Keys, w.OrderBy, func(a, b plan.OrderKey) bool {
-		if a == b {
-			return true
-		}
-		value := o.projectedValue(sort.Input, a.ID)
-		sortsAlike := a.Descending == b.Descending && a.NullsFirst == b.NullsFirst &&
-			o.TypeOf(a.ID).Collation == o.TypeOf(b.ID).Collation
-		return sortsAlike && !plan.IsVolatile(value) && plan.EqualScalars(value, o.projectedValue(w.Input, b.ID))
-	})
+// isSameKey reports whether a key of a Sort has the values of a key of a Window below. Each may compute its own.
+func (o *optimizer) isSameKey(sort *plan.Sort, a plan.ColumnID, w *plan.Window, b plan.ColumnID) bool {
+	value := o.projectedValue(sort.Input, a)
+	return a == b || (o.TypeOf(a).Collation == o.TypeOf(b).Collation && !plan.IsVolatile(value) &&
+		plan.EqualScalars(value, o.projectedValue(w.Input, b)))
 }
 
 // projectedValue returns the expression of a column if the projections at the top of n compute it, or else the column.

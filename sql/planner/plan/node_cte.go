@@ -8,10 +8,11 @@ type CTE struct {
 	// SetsRowCount is true if the rows that the query modifies count toward the statement's command tag. MERGE and
 	// multi-table writes are planned as such CTEs.
 	SetsRowCount bool
-	// Dispatch, if not 0, is the column with the number of the WHEN clause of MERGE that applies to a row. The CTEs
-	// that follow this one and have SetsRowCount then take turns, so that they change the rows in the order of this
-	// CTE, which row-level triggers and volatile routines can observe.
-	Dispatch ColumnID
+	// Action is set for the join of a MERGE. It is the column with the number of the WHEN clause that applies to a row.
+	Action ColumnID
+	// If Dispatch is set too, the CTEs that follow this one and have SetsRowCount take turns, so that they change the
+	// rows in the order of this CTE, which row-level triggers and volatile routines can observe.
+	Dispatch bool
 	// The binder sets Inline if the optimizer may substitute the query for the only CTEScan, and Unused if it should
 	// drop the CTE.
 	Inline, Unused bool

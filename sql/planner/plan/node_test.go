@@ -21,7 +21,7 @@ var operators = []Node{
 var undeclared = []string{
 	"Append.Members", "Append.Pruning", // These are derived from Filter.
 	"Insert.IndexExpressions", "Update.IndexExpressions", "Delete.IndexExpressions", // These have their own scope.
-	"Append.Order", "SetOperation.Order", "Aggregate.GroupingSets", "CTE.Dispatch", // These repeat other columns.
+	"Append.Order", "SetOperation.Order", "Aggregate.GroupingSets", "CTE.Action", // These repeat other columns.
 	"RecheckStep.Branch", "RecheckStep.Nulls", // The optimizer prunes a recheck step by step.
 	"OnConflict.TableOID", // These get their values in the plan of each partition.
 	"OnConflict.Old",      // Pruning may remove the pairs that RETURNING does not read.

@@ -18,8 +18,8 @@ const (
 	InlineCTE
 	// RemoveBarrier drops a security barrier. WHERE secret::int = 0 would reveal a hidden row in its error.
 	RemoveBarrier
-	// LimitWindow moves a LIMIT, or a bound of row_number(), below window functions. lead() would not see the row after
-	// the last one.
+	// LimitWindow moves a LIMIT, or a bound of row_number(), below window functions. count(*) OVER () needs all
+	// rows.
 	LimitWindow
 	// MaterializeKeys moves a locking subquery into a CTE, so that it can be joined. A correlated one cannot move.
 	MaterializeKeys
@@ -78,7 +78,7 @@ const (
 	ExtremaFromIndex
 	// PushLimit stops a scan or a sort after the rows that a LIMIT needs. A filter in between needs more.
 	PushLimit
-	// MergeUnion merges the sorted inputs of UNION ALL. Their volatile calls would be interleaved.
+	// MergeUnion merges the sorted inputs of UNION. Their volatile calls would be interleaved.
 	MergeUnion
 	// ParameterizeJoin runs the right input of a join once for each left row. A volatile input would change each time.
 	ParameterizeJoin

@@ -266,3 +266,148 @@ DROP OWNED BY needed_work_writer;
 --> DROP OWNED
 DROP ROLE needed_work_writer;
 --> DROP ROLE
+
+-- A subquery in a branch, and the actions of a MERGE, evaluate a column only where they use it.
+CREATE TABLE divisor (id int PRIMARY KEY, x int);
+--> CREATE TABLE
+CREATE TABLE quotient (id int PRIMARY KEY, y int);
+--> CREATE TABLE
+INSERT INTO divisor VALUES (1, 0), (2, 5), (3, 0), (4, 2);
+--> INSERT 0 4
+INSERT INTO quotient VALUES (1, 0), (2, 0), (5, 0);
+--> INSERT 0 3
+CREATE VIEW divided AS SELECT id, x, 10 / x AS r, (SELECT 20 / x) AS q FROM divisor;
+--> CREATE VIEW
+SELECT id, CASE WHEN x > 0 THEN (SELECT r) END, x > 0 AND EXISTS (SELECT FROM quotient WHERE id = q - 2)
+  FROM divided ORDER BY 1;
+--> id | case | ?column?
+--> 1 | NULL | f
+--> 2 | 2 | t
+--> 3 | NULL | f
+--> 4 | 5 | f
+MERGE INTO quotient t USING divided s ON s.id = t.id WHEN MATCHED AND s.x > 0 THEN UPDATE SET y = r;
+--> MERGE 1
+MERGE INTO quotient t USING divided s ON s.id = t.id
+  WHEN MATCHED AND s.x > 0 THEN UPDATE SET y = y + r + q
+  WHEN MATCHED THEN UPDATE SET y = -1;
+--> MERGE 2
+MERGE INTO quotient t USING divided s ON s.id = t.id
+  WHEN NOT MATCHED THEN INSERT VALUES (id, CASE WHEN x > 0 THEN r + q END) RETURNING t.*;
+--> id | y
+--> 3 | NULL
+--> 4 | 15
+--> MERGE 2
+UPDATE quotient t SET y = CASE WHEN x > 0 THEN y + r ELSE y END FROM divided s WHERE s.id = t.id;
+--> UPDATE 4
+SELECT * FROM quotient ORDER BY 1;
+--> id | y
+--> 1 | -1
+--> 2 | 10
+--> 3 | NULL
+--> 4 | 20
+--> 5 | 0
+MERGE INTO quotient t USING divided s ON s.id = t.id WHEN MATCHED THEN UPDATE SET y = r;
+--> ERROR 22012: division by zero
+
+-- A LIMIT above window functions that look ahead or have partitions.
+CREATE TABLE reading (id int PRIMARY KEY, part int, at int, c char(4), n name, ip inet);
+--> CREATE TABLE
+INSERT INTO reading SELECT i, nullif(i % 4, 0), i / 2, 'a' || i, 'a' || i, inet '10.0.0.250/24' + i
+  FROM generate_series(1, 12) i;
+--> INSERT 0 12
+SELECT id, lead(id) OVER w, lead(id, 3) OVER w, lag(id, -2) OVER w FROM reading WINDOW w AS (ORDER BY id) ORDER BY id
+  LIMIT 2 OFFSET 1;
+--> id | lead | lead | lag
+--> 2 | 3 | 5 | 4
+--> 3 | 4 | 6 | 5
+SELECT at, lead(at, 2) OVER (ORDER BY at) IS NULL FROM reading ORDER BY at LIMIT 2;
+--> at | ?column?
+--> 0 | f
+--> 1 | f
+SELECT id, lead(id) OVER (ORDER BY id) FROM reading ORDER BY id DESC LIMIT 2;
+--> id | lead
+--> 12 | NULL
+--> 11 | 12
+SELECT id, lead(id) OVER w, count(*) OVER w FROM reading WINDOW w AS (PARTITION BY part ORDER BY id)
+  ORDER BY part DESC, id LIMIT 4;
+--> id | lead | count
+--> 4 | 8 | 1
+--> 8 | 12 | 2
+--> 12 | NULL | 3
+--> 3 | 7 | 1
+SELECT id, sum(id) OVER (PARTITION BY part ORDER BY id) FROM reading ORDER BY part, id DESC LIMIT 4;
+--> id | sum
+--> 9 | 15
+--> 5 | 6
+--> 1 | 1
+--> 10 | 18
+SELECT id, sum(id) OVER (PARTITION BY part) FROM reading ORDER BY part, id LIMIT 1;
+--> id | sum
+--> 1 | 15
+SELECT id, rank() OVER (PARTITION BY part, at ORDER BY id) FROM reading ORDER BY part, id DESC LIMIT 2;
+--> id | rank
+--> 9 | 1
+--> 5 | 1
+
+-- Further conditions that bound an index scan.
+CREATE INDEX ON reading (at);
+--> CREATE INDEX
+CREATE INDEX ON reading (c);
+--> CREATE INDEX
+CREATE INDEX ON reading (n);
+--> CREATE INDEX
+CREATE INDEX ON reading (ip);
+--> CREATE INDEX
+SET enable_seqscan = off;
+--> SET
+SELECT at FROM reading UNION SELECT id FROM reading ORDER BY 1 DESC LIMIT 8;
+--> at
+--> 12
+--> 11
+--> 10
+--> 9
+--> 8
+--> 7
+--> 6
+--> 5
+SELECT min(at), max(at) FROM (SELECT at FROM reading UNION ALL SELECT part FROM reading UNION ALL SELECT NULL) u;
+--> min | max
+--> 0 | 6
+SELECT count(*) FROM reading WHERE at < ANY ('{1,NULL,3}');
+--> count
+--> 5
+SELECT count(*) FROM reading WHERE at >= ANY ('{5,4,99999999999}'::bigint[]);
+--> count
+--> 5
+SELECT count(*) FROM reading WHERE at > ANY ('{NULL}') OR at < ANY ('{}');
+--> count
+--> 0
+SELECT c FROM reading WHERE c LIKE 'a1 %' OR c LIKE 'a2  ' OR c LIKE 'a3' OR c ~ '^a4 +$' ORDER BY 1;
+--> c
+--> "a1  "
+--> "a2  "
+--> "a4  "
+SELECT c FROM reading WHERE c ~>=~ 'a8 ' OR c ~<~ 'a10' ORDER BY 1;
+--> c
+--> "a1  "
+--> "a8  "
+--> "a9  "
+SELECT n FROM reading WHERE n LIKE 'a1%' OR n LIKE 'a2' ORDER BY 1;
+--> n
+--> a1
+--> a10
+--> a11
+--> a12
+--> a2
+SELECT ip FROM reading WHERE ip <<= '10.0.0.0/24' ORDER BY 1;
+--> ip
+--> 10.0.0.251/24
+--> 10.0.0.252/24
+--> 10.0.0.253/24
+--> 10.0.0.254/24
+--> 10.0.0.255/24
+SELECT count(*) FROM reading WHERE ip << '10.0.0.0/24' OR '10.0.1.7/23' >> ip;
+--> count
+--> 12
+RESET enable_seqscan;
+--> RESET

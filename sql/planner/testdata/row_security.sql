@@ -488,3 +488,46 @@ DROP OWNED BY rs_owner, rs_staff, rs_eve;
 DROP ROLE rs_owner, rs_staff, rs_eve, rs_bob, rs_audit;
 --> DROP ROLE
 -- The output is that of version 17.12, which checks policies before the condition of an upsert.
+
+-- A row that moves to another partition is checked after that partition's triggers.
+RESET ROLE;
+--> RESET
+CREATE ROLE mover;
+--> CREATE ROLE
+CREATE TABLE moving (id int, fate text NOT NULL) PARTITION BY LIST (id);
+--> CREATE TABLE
+CREATE TABLE moving_low PARTITION OF moving FOR VALUES IN (1, 5);
+--> CREATE TABLE
+CREATE TABLE moving_high PARTITION OF moving DEFAULT;
+--> CREATE TABLE
+CREATE FUNCTION skip_moved() RETURNS trigger LANGUAGE plpgsql
+  AS $$ BEGIN IF NEW.fate = 'skip' THEN RETURN NULL; END IF; RETURN NEW; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER skip_moved BEFORE INSERT ON moving_high FOR EACH ROW EXECUTE FUNCTION skip_moved();
+--> CREATE TRIGGER
+INSERT INTO moving VALUES (1, '');
+--> INSERT 0 1
+CREATE POLICY low ON moving USING (id < 3);
+--> CREATE POLICY
+ALTER TABLE moving ENABLE ROW LEVEL SECURITY;
+--> ALTER TABLE
+GRANT ALL ON moving TO mover;
+--> GRANT
+SET ROLE mover;
+--> SET
+UPDATE moving SET id = 5, fate = NULL;
+--> ERROR 42501: new row violates row-level security policy for table "moving"
+UPDATE moving SET id = 9;
+--> ERROR 42501: new row violates row-level security policy for table "moving"
+UPDATE moving SET id = 9, fate = 'skip' RETURNING id;
+--> id
+--> UPDATE 0
+RESET ROLE;
+--> RESET
+SELECT count(*) FROM moving;
+--> count
+--> 0
+DROP TABLE moving;
+--> DROP TABLE
+DROP ROLE mover;
+--> DROP ROLE

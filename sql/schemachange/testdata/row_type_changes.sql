@@ -342,3 +342,36 @@ DROP DOMAIN large_key CASCADE;
 SELECT * FROM large_holder WHERE n = '7';
 --> n | pair | part
 --> 7 | (-7) | (7,)
+
+-- CASCADE drops an attribute together with the indexes and constraints that use it, also in a table that it drops.
+CREATE SCHEMA doomed;
+--> CREATE SCHEMA
+CREATE TYPE doomed.shade AS ENUM ('light', 'dark');
+--> CREATE TYPE
+CREATE TYPE shaded AS (shade doomed.shade, depth int);
+--> CREATE TYPE
+CREATE TABLE painted (p shaded CHECK ((p).shade IS NOT NULL));
+--> CREATE TABLE
+CREATE INDEX ON painted (((p).shade));
+--> CREATE INDEX
+CREATE INDEX ON painted (((p).depth));
+--> CREATE INDEX
+CREATE TABLE doomed.painted (LIKE painted INCLUDING ALL);
+--> CREATE TABLE
+INSERT INTO painted VALUES (('dark', 2));
+--> INSERT 0 1
+INSERT INTO doomed.painted TABLE painted;
+--> INSERT 0 1
+SET client_min_messages = warning;
+--> SET
+DROP SCHEMA doomed CASCADE;
+--> DROP SCHEMA
+RESET client_min_messages;
+--> RESET
+SELECT (p).*, (SELECT string_agg(indexname, ',') FROM pg_indexes WHERE tablename = 'painted') FROM painted;
+--> depth | string_agg
+--> 2 | painted_depth_idx
+DROP TABLE painted;
+--> DROP TABLE
+DROP TYPE shaded;
+--> DROP TYPE
