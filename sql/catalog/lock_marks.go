@@ -29,21 +29,30 @@ func (c lockCatalog) Cached(id lock.ID) lock.Relation { return c.m.current.Load(
 
 func (c lockCatalog) Refresh(ctx context.Context) error { return c.m.refresh(ctx) }
 
-// ChangesOnline reports whether an index is being built or dropped online, or a partition is being detached
-// concurrently, on a table or on one that it references.
+// changesOnline reports whether an index is being built or dropped online, or a partition is being detached
+// concurrently.
+func (t *Table) changesOnline() bool {
+	return t.Detaching() != 0 || t.Reindexing ||
+		slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
+}
+
+// ChangesOnline reports whether a table or one that it references changes online.
 func (c lockCatalog) ChangesOnline(id lock.ID) bool {
-	changing := func(t *Table) bool {
-		return t.Detaching() != 0 || t.Reindexing ||
-			slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
-	}
 	t := c.m.Table(ID(id))
 	if t == nil {
 		return false
 	}
-	return changing(t) || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
+	return t.changesOnline() || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
 		referenced := c.m.Table(f.ReferencedTable)
-		return referenced != nil && changing(referenced)
+		return referenced != nil && referenced.changesOnline()
 	})
+}
+
+func (c lockCatalog) HasOnlineChanges() bool {
+	for range c.m.current.Load().byID.search(ofClass(onlineClass)) {
+		return true
+	}
+	return false
 }
 
 func (c lockCatalog) Edit(ctx context.Context, name string, edit func(context.Context, lock.Editor) error) error {

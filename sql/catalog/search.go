@@ -41,6 +41,7 @@ const (
 	danglingClass
 	extensionClass
 	guardedClass // tables that are Guarded, in all databases
+	onlineClass  // tables with a running online change, in all databases
 	typedClass   // descriptors with user-defined types, in all databases
 )
 
@@ -262,6 +263,9 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	}
 	if h.Guarded {
 		add(0, ofClass(guardedClass))
+	}
+	if t, ok := d.(*Table); ok && t.changesOnline() {
+		add(0, ofClass(onlineClass))
 	}
 	slices.SortFunc(entries, indexEntry.compare)
 	return slices.Clone(slices.Compact(entries)) // The descriptor keeps the result, so it has no spare capacity.

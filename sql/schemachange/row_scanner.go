@@ -36,6 +36,9 @@ type rowScanner struct {
 	end     []byte
 	limit   int64 // maximum number of rows in a chunk
 	latest  bool  // see txn.Batch
+	// fenced is set if the statement's transaction keeps all writers out, so that its reads need no validation. A
+	// savepoint that lifts the fence also undoes the change that relied on them.
+	fenced bool
 }
 
 // newRowScanner returns a scanner that decodes the columns for which wanted returns true, or all columns if wanted is
@@ -44,7 +47,9 @@ func (env *Env) newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bo
 	if err := env.audit(t, catalog.ReadAccess); err != nil {
 		return nil, err
 	}
-	s := &rowScanner{table: t, limit: chunkRows, latest: env.catalog.ScansNewestRows(t.ID)}
+	s := &rowScanner{
+		table: t, limit: chunkRows, latest: env.catalog.ScansNewestRows(t.ID), fenced: env.catalog.HasSchemaLock(t.ID),
+	}
 	for _, c := range t.StoredColumns() {
 		if wanted == nil || wanted(c.ID) {
 			s.wanted = append(s.wanted, c.ID)
@@ -70,7 +75,7 @@ func (s *rowScanner) fetch(
 	}
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: s.next, EndKey: s.end, Buffer: buffer}},
-		MaxKeys:  s.limit, TargetBytes: chunkBytes, Latest: s.latest,
+		MaxKeys:  s.limit, TargetBytes: chunkBytes, Latest: s.latest, Untracked: s.fenced,
 	})
 	if err != nil {
 		return nil, nil, err
@@ -132,11 +137,13 @@ func (s *rowScanner) advance(next []byte) { s.next = next }
 
 func (s *rowScanner) done() bool { return s.next == nil }
 
-// hasFewRows reports whether transaction x sees at most smallTable rows in a table.
+// hasFewRows reports whether transaction x sees at most smallTable rows in a table. The answer only chooses a method,
+// so x need not validate it.
 func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error) {
 	span := indexSpan(t, &t.Primary)
 	responses, err := x.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: smallTable,
+		Untracked: true,
 	})
 	if err != nil {
 		return false, err

@@ -51,6 +51,8 @@ type Catalog interface {
 	// ChangesOnline reports whether a change that takes no Fence, such as an index build, may wait for the users of
 	// old versions of a relation. It does not block.
 	ChangesOnline(ID) bool
+	// HasOnlineChanges reports whether ChangesOnline is true for any relation. It does not block.
+	HasOnlineChanges() bool
 	// Refresh brings the cache up to date.
 	Refresh(context.Context) error
 	// Edit calls a function in a new transaction, commits it and updates the cache. It may call the function again.

@@ -48,6 +48,7 @@ func (n *node) Cached(id ID) Relation {
 	return n.descriptors[id]
 }
 
+func (*node) HasOnlineChanges() bool                                   { return false }
 func (*node) ChangesOnline(ID) bool                                    { return false }
 func (*node) Refresh(context.Context) error                            { return nil }
 func (*node) AwaitLeases(context.Context, func(OldVersion) bool) error { return nil }

@@ -210,7 +210,11 @@ const transferConcurrency = 16
 // seen the mark.
 func (m *Manager) Transfer(ctx context.Context) (complete bool) {
 	var all []transfer
+	hasOnlineChanges := m.catalog.HasOnlineChanges()
 	m.eachEntry(func(l *Locker, e *entry) {
+		if e.transferred >= e.modes.weak() && !hasOnlineChanges {
+			return // This spares a migration a lookup of each earlier table for each further one.
+		}
 		r := m.catalog.Cached(e.id)
 		if r == nil {
 			return

@@ -328,7 +328,7 @@ CREATE TABLE large_parent (n int);
 --> CREATE TABLE
 CREATE TABLE large_holder (id large_key PRIMARY KEY, pair large_pair, part large_part) INHERITS (large_parent);
 --> CREATE TABLE
-INSERT INTO large_holder SELECT i, i, ROW(i, -i), ROW(i) FROM generate_series(1, 4000) i;
+INSERT INTO large_holder SELECT i, i, (i, -i)::large_pair, ROW(i)::large_part FROM generate_series(1, 4000) i;
 --> INSERT 0 4000
 ALTER TYPE large_pair DROP ATTRIBUTE a;
 --> ALTER TYPE

@@ -32,6 +32,8 @@ func constraintRows(s *systemtable.Scan) error {
 	}
 	smallints := types.ArrayTypeOf(types.Int2)
 	usesKey, usesReferenced := s.Uses("conkey"), s.Uses("conindid", "confkey", "conpfeqop", "conppeqop", "conffeqop")
+	wantsIndexes, wantsChecks, wantsForeignKeys := s.WantsKind("pux"), s.WantsKind("c"), s.WantsKind("f")
+	usesExpression := s.Uses("conbin")
 	for _, t := range all {
 		deleteSets := types.DNull // of the foreign key that row is called for
 		operators := types.DNull  // of the exclusion constraint whose row is being emitted
@@ -54,7 +56,7 @@ func constraintRows(s *systemtable.Scan) error {
 				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
 				systemtable.ID(from.parent), deleteSets, operators, equalities[0], equalities[1], equalities[2])
 		}
-		for _, ix := range t.AllIndexes() {
+		for _, ix := range onlyIf(wantsIndexes, t.AllIndexes()) {
 			kind := byte('u')
 			if ix.Primary {
 				kind = 'p'
@@ -68,9 +70,12 @@ func constraintRows(s *systemtable.Scan) error {
 			}
 			operators = types.DNull
 		}
-		for _, c := range t.Checks {
-			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil,
-				c.Expr.NodeTree().S,
+		for _, c := range onlyIf(wantsChecks, t.Checks) {
+			var expression string
+			if usesExpression {
+				expression = c.Expr.NodeTree().S
+			}
+			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, expression,
 				origin{Inherited: c.Inherited, noInherit: c.NoInherit}) {
 				return nil
 			}
@@ -81,7 +86,7 @@ func constraintRows(s *systemtable.Scan) error {
 					copyOf(0, true))
 			}
 		}
-		for i := range t.ForeignKeys {
+		for i := range onlyIf(wantsForeignKeys, t.ForeignKeys) {
 			f := &t.ForeignKeys[i]
 			match := byte('s')
 			if f.MatchFull {
@@ -109,6 +114,13 @@ func constraintRows(s *systemtable.Scan) error {
 		}
 	}
 	return domainConstraintRows(s)
+}
+
+func onlyIf[T any](wanted bool, list []T) []T {
+	if !wanted {
+		return nil
+	}
+	return list
 }
 
 // referencedIndex returns the OID of the index that a foreign key uses in the table that it references, or 0.

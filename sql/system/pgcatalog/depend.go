@@ -45,6 +45,7 @@ func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 		if catalog.Descriptor(holder) == nil || (holder.Head().ID < catalog.FirstUserID && catalog.HasRowType(holder)) {
 			continue
 		}
+		d.Remember(holder)
 		for _, e := range catalog.DependenciesOf(holder, d.Descriptor) {
 			switch {
 			case e.Object.Catalog == catalog.PgOpclass: // ofExtensions lists all operator classes.

@@ -40,7 +40,7 @@ var relationTables = map[string]systemtable.Definition{
 			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid
 			coninhcount conparentid confdelsetcols conexclop conpfeqop conppeqop conffeqop`,
 		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
-		Rows: constraintRows,
+		Kind: "contype", Rows: constraintRows,
 	},
 	"pg_attrdef":   {Columns: "oid adrelid adnum adbin", Lookups: "adrelid oid", Rows: defaultRows},
 	"pg_namespace": {Columns: "oid nspname nspowner nspacl", Lookups: "oid nspname", Rows: namespaceRows},

@@ -121,16 +121,24 @@ func (s *Scan) Definitions() ([]catalog.Definition, error) {
 // Descriptor returns the descriptor with an ID in the schema that the scan shows, or nil. It takes no lock. An error
 // ends the scan.
 func (s *Scan) Descriptor(id catalog.ID) catalog.Descriptor {
-	if s.last != nil && s.last.Head().ID == id {
-		return s.last
+	if at := slices.IndexFunc(s.recent[:], func(d catalog.Descriptor) bool {
+		return d != nil && d.Head().ID == id
+	}); at >= 0 {
+		return s.recent[at]
 	}
 	for _, d := range s.Find(catalog.WithOID(id)) {
 		if d.Head().ID == id {
-			s.last = d
+			s.Remember(d)
 			return d
 		}
 	}
 	return nil
+}
+
+// Remember lets the next few calls of Descriptor find d without a search.
+func (s *Scan) Remember(d catalog.Descriptor) {
+	copy(s.recent[1:], s.recent[:])
+	s.recent[0] = d
 }
 
 // ReferencedTable returns the table that a foreign key references, in the schema that the scan shows. It takes no lock,

@@ -45,8 +45,8 @@ type Scan struct {
 	// found holds the descriptors that the constraints select, once searched and restricted are set.
 	found                []catalog.Descriptor
 	searched, restricted bool
-	partial              bool               // see HasWholeSchemas
-	last                 catalog.Descriptor // the last result of Descriptor
+	partial              bool                  // see HasWholeSchemas
+	recent               [4]catalog.Descriptor // see Remember
 }
 
 // Expression returns an expression that is stored for a relation as pg_get_expr prints it, for the named column of the
