@@ -31,7 +31,6 @@ const (
 	RegexpMatch
 	StartsWith
 
-
 	// These are aggregates.
 	Count
 	Sum

@@ -252,7 +252,7 @@ func (u *Runner) planOfExecute(
 func (u *Runner) planOfLiterals(
 	ctx context.Context, source *planning.Source, own *planning.Cached,
 ) (*planning.Cached, []types.Datum, error) {
-	at := strings.LastIndex(source.Text, source.Explained().Statement.Text)
+	at := strings.LastIndex(source.Text, strings.TrimSpace(source.Explained().Statement.Text))
 	if at < 0 || u.Tx.InRoutine() {
 		return own, nil, nil
 	}
