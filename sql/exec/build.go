@@ -204,6 +204,7 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 // (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
 // large. It lets other nodes produce the rows instead (gather). And it counts rows, and time for EXPLAIN ANALYZE.
 type measured struct {
+	ended bool // the last call of Next has found no more rows
 	plan.ActualStats
 	rt        *runtime
 	node      plan.Node
@@ -255,6 +256,7 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if b != nil {
 		m.Rows += int64(b.Length)
 	}
+	m.ended = b == nil && err == nil
 	if m.rt.interrupted.Load() {
 		return nil, cmp.Or(ctx.Err(), context.Canceled)
 	}

@@ -387,7 +387,7 @@ func (q *Query) Observed() (list []plan.Observed) {
 		if m.execution != q.prepared.rt.execution {
 			continue
 		}
-		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops}
+		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops, Ended: m.ended}
 		if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok {
 			reads := r.reads()
 			one.Pairs, one.Work = reads.Pairs, max(reads.Work, reads.Pairs) // Estimates do not count on the scan cache.

@@ -2,6 +2,7 @@ package opt
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -101,6 +102,15 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 		}
 	}
 	return f, unexpected
+}
+
+// Contradict reports whether an execution has shown a scan or a join to have far fewer rows than earlier findings say.
+// f may be nil.
+func Contradict(nodes []plan.Observed, f *plan.Findings) bool {
+	return f != nil && slices.ContainsFunc(nodes, func(n plan.Observed) bool {
+		isComplete := n.Ended && n.Loops == 1 && yieldsRelations(n.Node)
+		return isComplete && float64(n.Rows+1)*misestimatedFactor < f.Rows[relationsOf(n.Node)]
+	})
 }
 
 // yieldsRelations reports whether the rows of a physical node are those of a scan or a join in the memo.

@@ -11,6 +11,8 @@ import (
 type Observed struct {
 	Node                     Node
 	Rows, Loops, Pairs, Work int64
+	// Ended is set if the last loop has yielded all of its rows.
+	Ended bool
 }
 
 // RelationSet has bit n set for the RelationID n. It omits those above 63.

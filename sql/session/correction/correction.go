@@ -45,6 +45,8 @@ type Corrector struct {
 	originalWork, spent int64
 	// generalCost is the Cost of that execution.
 	generalCost float64
+	// doubted is set once an unfounded execution of general has made the original plan run again.
+	doubted bool
 }
 
 // New returns the Corrector for a plan that has so far gone as estimated in good executions.
@@ -68,6 +70,8 @@ type Execution struct {
 	Cost float64
 	// Used is what Findings returned for it. Found is nil unless it was misestimated.
 	Used, Found *plan.Findings
+	// Unfounded is set if it has had far fewer rows than Used says.
+	Unfounded bool
 	// Work is the cost of its reads, in rows of a scan. Failed is set if it ended in an error, such as a timeout, and
 	// might otherwise have read any amount.
 	Work   int64
@@ -119,6 +123,9 @@ func (c *Corrector) judgeGeneral(e Execution) {
 	t := c.general
 	if e.Work >= expensiveWork {
 		c.spent += e.Work
+	}
+	if e.Work >= expensiveWork && e.Unfounded && !c.doubted {
+		c.spent, c.doubted = probeFactor*c.originalWork, true
 	}
 	isHarmful := e.Work >= expensiveWork && (e.Found != nil || e.Work > c.originalWork)
 	if t.settled && e.Used == t.current && isHarmful {

@@ -15,7 +15,7 @@ import (
 
 // TestScripts runs the scripts in testdata. Each command has a Corrector of its own, and a line for each execution:
 //
-//	VALUES WORK [misestimated] [failed] [costly]
+//	VALUES WORK [misestimated] [failed] [unfounded] [costly]
 //
 // costly stands for a much higher estimate.
 // The argument good=N gives the number of earlier executions that went well. The output names the plan that each
@@ -39,7 +39,7 @@ func TestScripts(t *testing.T) {
 				}
 				e := correction.Execution{
 					Values: values, Used: c.Findings(values, cost), Work: work, Cost: cost,
-					Failed: slices.Contains(words, "failed"),
+					Unfounded: slices.Contains(words, "unfounded"), Failed: slices.Contains(words, "failed"),
 				}
 				if slices.Contains(words, "misestimated") {
 					e.Found = &plan.Findings{Rows: map[plan.RelationSet]float64{plan.RelationSet(i + 1): 1}}

@@ -101,8 +101,11 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	owner, work := c.corrector.Load(), q.Work()
 	var found *plan.Findings
 	var unexpected map[catalog.ID]int64
+	isUnfounded := false
 	if opt.MayBeMisestimated(work) && source.Statement.Text != "" {
-		found, unexpected = opt.FindingsOf(c.Plan, q.Observed())
+		nodes := q.Observed()
+		found, unexpected = opt.FindingsOf(c.Plan, nodes)
+		isUnfounded = opt.Contradict(nodes, c.findings)
 	}
 	if found == nil && c.goodRuns.Load() < maxGoodRuns {
 		c.goodRuns.Add(1)
@@ -114,7 +117,7 @@ func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *ex
 	if owner != nil {
 		owner.Report(correction.Execution{
 			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Work: work,
-			Cost: c.Plan.Root.Estimated().Cost, Failed: q.Failed(),
+			Cost: c.Plan.Root.Estimated().Cost, Failed: q.Failed(), Unfounded: isUnfounded,
 		})
 	}
 	return found != nil
