@@ -92,6 +92,7 @@ func TestCachedPlansSuitTheirValues(t *testing.T) {
 		{"WHERE state = $1", "text", "open", "closed"},
 		{"WHERE opened % $1 = 7", "int", "500", "499"},
 		{"WHERE mail LIKE $1", "text", "m299%", "%299"},
+		{"WHERE mail LIKE $1 OR tenant = 3", "text", "m299%", "%299"},
 		{"WHERE $1 IS NULL OR tenant = $1", "int", "NULL", "2999"},
 		{"WHERE tenant = coalesce($1, tenant)" + firstTen, "int", "1", "2999"},
 	}

@@ -165,8 +165,11 @@ func (o *optimizer) withNullness(s plan.Scalar) plan.Scalar {
 const minSpecializedRows = 1000
 
 // choosesIndex reports whether a condition on an indexed column is a pattern, an inequality with the elements of an
-// array, or an optional filter.
+// array, or an optional filter. It may also be a part of an OR.
 func (o *optimizer) choosesIndex(c plan.Scalar) bool {
+	if or, ok := c.(*plan.Or); ok && slices.ContainsFunc(or.Arguments, o.choosesIndex) {
+		return true
+	}
 	hasFixedPattern := isPattern(c) && plan.ColumnsOf(c.(*plan.Call).Arguments[1]).Empty()
 	array, ok := c.(*plan.AnyAll)
 	hasFixedBounds := ok && !array.All && isInequality(array.Operator) && plan.ColumnsOf(array.Array).Empty()
