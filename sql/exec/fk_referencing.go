@@ -309,6 +309,14 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 		return err
 	}
 	r.rt.env.countScans(r.table.ID, 1)
+	// The rows that match are read again when they are locked, so the others need only the constraint's columns.
+	tested := r
+	if lock != kvpb.LockNone {
+		if tested, err = newReferencing(ctx, r.rt, r.mapper, r.fk.Columns); err != nil {
+			return err
+		}
+		defer tested.decoder.release()
+	}
 	prefix := locker.primary.Prefix()
 	f := fetcher{rt: r.rt, table: r.table, sequential: true, account: account{rt: r.rt}}
 	if !r.rechecks(lock) {
@@ -324,7 +332,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 		var matches [][]byte
 		var origins []int32
 		for _, kv := range page {
-			err := r.call(kv, 0, func(_ int, row []types.Datum) error {
+			err := tested.call(kv, 0, func(_ int, row []types.Datum) error {
 				values := valuesOf(row, r.fk.Columns)
 				if slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {
 					return nil

@@ -434,7 +434,9 @@ func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched,
 	}
 	costed(s, found, penalty+startCost, penalty+startCost+spanCost+fetched*0.8)
 	join.Input = s
-	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*lookupCost)
+	// The cost of the filter favors an index whose spans enforce more conditions, even if they seem to exclude nothing.
+	each := lookupCost + compareCost*float64(len(join.Filter))
+	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*each)
 }
 
 // addArrayLookups adds candidates for column = ANY (array) where the array is unknown during planning, for example a
@@ -471,6 +473,10 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g), false); n != nil {
 				c.add(n)
 			}
+		}
+		if o.replanning < maxReplanning && o.needsScans(scan, x.Left) {
+			p := &joinPair{kind: plan.Inner, rightTree: &rest, on: []plan.Scalar{equal}}
+			o.addParameterizedJoinFrom(c, g, p, distinct)
 		}
 	}
 }

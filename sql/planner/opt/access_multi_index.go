@@ -147,6 +147,14 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 		return
 	}
 	slices.SortStableFunc(all, func(a, b found) int { return int(math.Copysign(1, a.rows-b.rows)) })
+	// An index that begins with both columns reads only the common entries, whatever the estimates say.
+	a, b := all[0].ix.Columns[0].Column, all[1].ix.Columns[0].Column
+	if slices.ContainsFunc(o.indexesFor(scan, scan.Filter), func(ix *catalog.Index) bool {
+		both := catalog.Index{Columns: ix.Columns[:min(2, len(ix.Columns))]}
+		return a != b && both.IsKeyColumn(a) && both.IsKeyColumn(b)
+	}) {
+		return
+	}
 	join := &plan.Join{Kind: plan.Inner, Method: plan.Merge}
 	for side, f := range all[:2] {
 		s := &plan.Scan{Table: scan.Table, Index: f.ix, Spans: extendSpans([]plan.Span{{}}, constraints[f.condition])}
@@ -164,9 +172,7 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 		}
 	}
 	l, r := join.Left.Estimated(), join.Right.Estimated()
-	// The columns may be known to be correlated, so the result's rows are a lower bound.
-	common := math.Max(l.Rows*r.Rows/math.Max(rows, 1), o.rowsOf(g))
-	costed(join, common, l.Startup+r.Startup, l.Cost+r.Cost+(l.Rows+r.Rows)*mergeCost)
+	costed(join, l.Rows*r.Rows/math.Max(rows, 1), l.Startup+r.Startup, l.Cost+r.Cost+(l.Rows+r.Rows)*mergeCost)
 	rest := slices.Clone(scan.Filter)
 	first, second := min(all[0].condition, all[1].condition), max(all[0].condition, all[1].condition)
 	rest = slices.Delete(slices.Delete(rest, second, second+1), first, first+1)

@@ -41,6 +41,11 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 		if own.Has(x.ID) && x.T.OID == types.BooleanOID {
 			return &constraint{column: x.ID, equal: []plan.Scalar{plan.BoolConstant(true)}, exact: true}
 		}
+	case *plan.IsTruth:
+		if v, ok := x.Argument.(*plan.Variable); ok && !x.Negated && x.Value != plan.Unknown && own.Has(v.ID) &&
+			v.T.OID == types.BooleanOID {
+			return &constraint{column: v.ID, equal: []plan.Scalar{plan.BoolConstant(x.Value == plan.True)}, exact: true}
+		}
 	case *plan.Not:
 		if v, ok := x.Argument.(*plan.Variable); ok && own.Has(v.ID) && v.T.OID == types.BooleanOID {
 			return &constraint{column: v.ID, equal: []plan.Scalar{plan.BoolConstant(false)}, exact: true}
@@ -128,12 +133,30 @@ func keyComparison(x *plan.Call) types.Comparison {
 	return x.Function.Comparison()
 }
 
+// booleanTest returns b or NOT b for a comparison such as b = true or b <> true, and nil for any other call.
+func booleanTest(x *plan.Call) plan.Scalar {
+	k, ok := x.Arguments[1].(*plan.Constant)
+	name := x.Function.Comparison()
+	if !ok || k.Value.Null || k.T.OID != types.BooleanOID || (name != types.Equal && name != types.NotEqual) {
+		return nil
+	}
+	if plan.IsTrue(k) == (name == types.Equal) {
+		return x.Arguments[0]
+	}
+	return &plan.Not{Argument: x.Arguments[0]}
+}
+
 func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
 	if len(x.Arguments) == 2 && x.Function.MatchBounds != nil {
 		return matchBounds(x, own)
 	}
 	if len(x.Arguments) != 2 {
 		return nil
+	}
+	if tested := booleanTest(x); tested != nil {
+		if c := o.constrain(tested, own); c != nil {
+			return c
+		}
 	}
 	name, column, value := keyComparison(x), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {

@@ -250,6 +250,10 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 		}
 	default:
 		o.addLookupJoinsFrom(c, g, x, distinct)
+		if o.replanning < maxReplanning && !slices.ContainsFunc(p.on, plan.HasSubquery) && rerunnable(x.rightTree) &&
+			o.needsScans(x.rightTree, p.equalLeft...) {
+			o.addParameterizedJoinFrom(c, g, x, distinct)
+		}
 	}
 }
 
@@ -324,7 +328,7 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 			}
 		}
 		k := o.constrain(c, own)
-		return k != nil && o.isIndexed(k.column)
+		return k != nil && o.mayBeSearched(o.Variable(k.column), scan)
 	}
 	// The bounds are evaluated for every left row, so they must not be ones that another condition guards.
 	return slices.ContainsFunc(p.rest, finds) && !slices.ContainsFunc(p.rest, func(c plan.Scalar) bool {
@@ -378,8 +382,8 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 		if x.Table.Hierarchy != nil { // Its members may have indexes, and the conditions may prune them.
 			return !slices.ContainsFunc(p.on, plan.HasSubquery)
 		}
-		if p.kind == plan.Inner {
-			return false // A lookup join covers this case.
+		if p.kind == plan.Inner { // A lookup join covers most cases.
+			return !slices.ContainsFunc(p.on, plan.HasSubquery) && rerunnable(x) && o.needsScans(x, p.equalRight...)
 		}
 	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
 	case *plan.JoinGroup:

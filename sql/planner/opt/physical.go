@@ -403,7 +403,13 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 	var rows plan.Node = &c
 	var value plan.Scalar = o.Variable(id)
 	at := slices.IndexFunc(items, func(i plan.Item) bool { return i.ID == id })
-	if at >= 0 && hasExpressionKey(scan.Table) && !plan.HasSubquery(items[at].Value) {
+	var uncast *plan.Variable // There is no min or max for varchar.
+	if at >= 0 && plan.IsText(items[at].Value.Type()) {
+		uncast = indexedColumn(items[at].Value, plan.ColumnSetOf(scan.Output()...))
+	}
+	if uncast != nil {
+		value, id = uncast, uncast.ID
+	} else if at >= 0 && hasExpressionKey(scan.Table) && !plan.HasSubquery(items[at].Value) {
 		rows, value = &plan.Project{Input: &c, Items: items[at : at+1]}, items[at].Value
 	} else if !plan.ContainsColumn(scan.Columns, id) {
 		return nil
@@ -424,8 +430,11 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 	e := in.Estimated()
 	cost := e.Startup + (e.Cost-e.Startup)*fractionOf(1, e.Rows)
 	limit := &plan.Limit{Input: limitScan(in, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
-	costed(limit, 1, cost, cost)
-	return costed(&plan.Aggregate{Input: limit, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
+	var first plan.Node = costed(limit, 1, cost, cost)
+	if id != a.Arguments[0] {
+		first = o.projectOver(&plan.Project{Items: items[at : at+1]}, first)
+	}
+	return costed(&plan.Aggregate{Input: first, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 
 func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {

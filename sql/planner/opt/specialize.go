@@ -173,8 +173,10 @@ func (o *optimizer) choosesIndex(c plan.Scalar) bool {
 	return slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
 		m := &o.Metadata[id-1]
 		t := o.logical.Tables[m.Table]
+		hasKey := func(ix *catalog.Index) bool { return isKey(t, ix, m.Attribute) }
+		// Partitions can be pruned, and can have indexes of their own.
 		return t != nil && !t.IsVirtual() && o.tableRows(t) >= minSpecializedRows &&
-			slices.ContainsFunc(t.PublicIndexes(), func(ix *catalog.Index) bool { return isKey(t, ix, m.Attribute) })
+			(t.IsPartitioned() || slices.ContainsFunc(t.PublicIndexes(), hasKey))
 	})
 }
 

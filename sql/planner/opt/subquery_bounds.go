@@ -103,16 +103,6 @@ func (o *optimizer) searchedOperand(c plan.Scalar, input plan.Node) (key plan.Sc
 	return key
 }
 
-// mayBeSearched reports whether a value of the rows of input may be a key of an index. Whether the index can be used
-// depends on conditions that the caller need not know.
-func (o *optimizer) mayBeSearched(value plan.Scalar, input plan.Node) bool {
-	own := plan.ColumnSetOf(input.Output()...)
-	if column := indexedColumn(value, own); column != nil {
-		return o.isIndexed(column.ID) || o.indexBeginsWith(input, column)
-	}
-	return plan.ColumnsOf(value).SubsetOf(own) && slices.ContainsFunc(plan.ColumnIDsOf(value), o.isInIndexExpression)
-}
-
 // mayHaveSeveralRows reports whether a value has a scalar subquery that is not known to yield at most one row.
 func (o *optimizer) mayHaveSeveralRows(value plan.Scalar) (may bool) {
 	plan.Walk(value, func(s plan.Scalar) {
@@ -153,12 +143,4 @@ func (o *optimizer) isInInvertedIndex(id plan.ColumnID) bool {
 func (o *optimizer) narrowsCatalog(id plan.ColumnID) bool {
 	m := &o.Metadata[id-1]
 	return o.isCatalogLookup(id) || (m.Source != nil && m.Source.IsVirtual() && m.Source.Virtual.Schema == m.Attribute)
-}
-
-// isIndexed reports whether a column comes from a table and is a key column of one of its indexes.
-func (o *optimizer) isIndexed(id plan.ColumnID) bool {
-	m := &o.Metadata[id-1]
-	t := o.logical.Tables[m.Table]
-	hasKey := func(ix *catalog.Index) bool { return ix.IsOrdered() && ix.IsKeyColumn(m.Attribute) }
-	return t != nil && !t.IsVirtual() && (hasKey(&t.Primary) || slices.ContainsFunc(t.PublicIndexes(), hasKey))
 }

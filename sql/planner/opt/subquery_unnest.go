@@ -571,9 +571,11 @@ func (o *optimizer) joinAggregate(
 // index spans that are long. A join would read all of their entries. inner and on are the results of pullUp.
 func (o *optimizer) findsExtrema(agg *plan.Aggregate, inner plan.Node, on []plan.Scalar) bool {
 	var fixed plan.ColumnSet
+	conditions := on
 	inner = unprojected(inner)
 	if f, ok := inner.(*plan.Filter); ok {
 		inner, fixed = f.Input, plan.WithConstantColumns(fixed, f.Conditions)
+		conditions = slices.Concat(on, f.Conditions)
 	}
 	scan, ok := inner.(*plan.Scan)
 	if !ok || scan.Table.Hierarchy != nil {
@@ -590,11 +592,18 @@ func (o *optimizer) findsExtrema(agg *plan.Aggregate, inner plan.Node, on []plan
 	}
 	isMissing := func(a plan.AggregateItem) bool {
 		isExtremum := (a.Function.Meaning == types.Min || a.Function.Meaning == types.Max) && a.Filter == 0
-		return !isExtremum || !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
+		if !isExtremum {
+			return true
+		}
+		argument := a.Arguments[0]
+		if value := definitionOf(agg.Input, argument); value != nil {
+			argument = comparedColumn(plan.StripTextCast(value))
+		}
+		return !slices.ContainsFunc(o.indexesFor(scan, conditions), func(ix *catalog.Index) bool {
 			keys := o.indexOrder(scan, ix, false)
 			at := slices.IndexFunc(keys, func(k plan.OrderKey) bool { return !fixed.Has(k.ID) })
 			searched := plan.ColumnSetOf(plan.KeyColumns(keys[:at+1])...)
-			return searched.Intersects(plan.ColumnsOf(on...)) && keys[at].ID == a.Arguments[0]
+			return searched.Intersects(plan.ColumnsOf(on...)) && keys[at].ID == argument
 		})
 	}
 	return entries >= startCost && !slices.ContainsFunc(agg.Aggregates, isMissing)
