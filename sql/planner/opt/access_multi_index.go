@@ -32,7 +32,7 @@ func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar)
 	pathBy := func(ix *catalog.Index, conditions []plan.Scalar) *path {
 		return o.pathFor(scan, ix, conditions, o.constraintsOf(scan.Columns, conditions))
 	}
-	narrows := func(ix *catalog.Index) bool { return pathBy(ix, arm).columns > 0 }
+	narrows := func(ix *catalog.Index) bool { return ix.Predicate != 0 || pathBy(ix, arm).columns > 0 }
 	if slices.ContainsFunc(o.indexesFor(scan, arm), narrows) || o.searchFor(scan, arm, arm) != nil {
 		return arm
 	}

@@ -24,12 +24,10 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.LookupJoin:
 		return o.provided(x.Input)
 	case *plan.Join:
-		// Only lateral joins and merge joins keep the order of the left input. Hash joins and other nested loops lose
-		// it if they spill to disk.
 		if x.BindsValues() {
 			return o.provided(x.Right)
 		}
-		if x.Lateral || (x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full) {
+		if x.KeepsOrder() && x.Kind != plan.Right && x.Kind != plan.Full {
 			return o.provided(x.Left)
 		}
 	case *plan.SetOperation:
@@ -81,6 +79,16 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	return nil, plan.ColumnSet{}
 }
 
+// sortedColumn returns the column that has the same order as s, or nil. It looks through a cast between varchar and
+// text, which min and max need, for example.
+func sortedColumn(s plan.Scalar) *plan.Variable {
+	if c, ok := s.(*plan.Cast); ok && plan.SameTextOrder(c.Input.Type(), c.Cast.To) && c.Cast.To.Typmod == -1 {
+		s = c.Input
+	}
+	v, _ := s.(*plan.Variable)
+	return v
+}
+
 func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.ColumnSet) {
 	keys, constants := o.provided(x.Input)
 	kept := x.Keep
@@ -93,8 +101,10 @@ func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.Col
 	renamed := map[plan.ColumnID]plan.ColumnID{}
 	constants = constants.Clone()
 	for _, i := range x.Items {
-		if v, ok := i.Value.(*plan.Variable); ok {
-			renamed[v.ID] = i.ID
+		if v := sortedColumn(i.Value); v != nil {
+			if renamed[v.ID] == 0 || i.Value == plan.Scalar(v) {
+				renamed[v.ID] = i.ID
+			}
 			if constants.Has(v.ID) {
 				constants.Add(i.ID)
 			}

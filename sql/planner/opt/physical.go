@@ -90,25 +90,42 @@ func (o *optimizer) planOther(g *group) plan.Node {
 	return costed(n, rows, startup, cost+rows*0.1)
 }
 
-// addMergeUnion adds a candidate for UNION ALL that merges its inputs in the required order.
+// addMergeUnion adds a candidate for UNION that merges its inputs in the required order. Without ALL, they are sorted
+// by the other columns too, so that duplicates are adjacent.
 func (o *optimizer) addMergeUnion(c *candidates, g *group, x *plan.SetOperation) {
-	if x.Operator != plan.Union || !x.All || len(c.order) == 0 || !g.hasKeys(c.order) || plan.NodeIsVolatile(x) {
+	if x.Operator != plan.Union || len(c.order) == 0 || !g.hasKeys(c.order) || plan.NodeIsVolatile(x) {
 		return
 	}
+	n := *x
+	n.All, n.Order = true, c.order
+	if !x.All {
+		ordered := plan.ColumnSetOf(plan.KeyColumns(c.order)...)
+		for _, id := range x.Columns {
+			if !ordered.Has(id) {
+				n.Order = append(slices.Clip(n.Order), plan.OrderKey{ID: id})
+			}
+		}
+	}
 	side := func(in *group, columns []plan.ColumnID) plan.Node {
-		order := slices.Clone(c.order)
+		order := slices.Clone(n.Order)
 		for i := range order {
 			order[i].ID = columns[slices.Index(x.Columns, order[i].ID)]
 		}
 		return o.best(in, required{order: order, fraction: c.fraction})
 	}
-	n := *x
-	n.Left, n.Right, n.Order = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns), c.order
+	n.Left, n.Right = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
 	// If both inputs must be sorted first, one sort is simpler.
-	if l.Startup+r.Startup < (l.Cost+r.Cost)/2 && o.Apply(plan.MergeUnion) {
-		c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost))
+	if l.Startup+r.Startup >= (l.Cost+r.Cost)/2 || !o.Apply(plan.MergeUnion) {
+		return
 	}
+	merged := costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost)
+	if x.All {
+		c.add(merged)
+		return
+	}
+	distinct := &plan.DistinctRows{Input: merged, On: x.Columns, Ordered: true}
+	c.add(costed(distinct, n.Rows, n.Startup, n.Cost+(l.Rows+r.Rows)*orderedCost))
 }
 
 // planScalar plans the subqueries in an expression, each only once.
@@ -138,11 +155,15 @@ func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
 func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	q := o.prune(o.push(o.normalizedQuery(e), nil), resultColumns(e))
 	g := o.groupOf(q)
-	need := allRowsAnyOrder
+	return o.best(g, needOf(e, o.rowsOf(g)))
+}
+
+// needOf returns the part of its query's rows that a subquery reads.
+func needOf(e *plan.Subquery, rows float64) required {
 	if e.Kind == plan.Exists {
-		need.fraction = fractionOf(1, o.rowsOf(g))
+		return required{fraction: fractionOf(1, rows)}
 	}
-	return o.best(g, need)
+	return allRowsAnyOrder
 }
 
 // addProject adds the candidate for a projection. It passes the required order on to the input if all of its columns
@@ -153,7 +174,7 @@ func (o *optimizer) addProject(c *candidates, g *group, x *plan.Project) {
 		for _, i := range x.Items {
 			if i.ID == k.ID {
 				k.ID = 0
-				if v, ok := i.Value.(*plan.Variable); ok {
+				if v := sortedColumn(i.Value); v != nil {
 					k.ID = v.ID
 				}
 				break
@@ -253,11 +274,6 @@ func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 		c.add(costed(&n, rows, startup, startup+rows*0.1))
 	}
 	addOver(o.best(g.inputs[0], allRowsAnyOrder))
-	if grouped && len(x.Aggregates) == 0 {
-		if first := o.firstOfOnlyGroup(g.inputs[0], x.GroupBy); first != nil {
-			addOver(first)
-		}
-	}
 	if grouped {
 		for _, order := range o.groupingOrders(g.inputs[0], x.GroupBy, c.order) {
 			addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
@@ -281,9 +297,6 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	}
 	in := o.best(g.inputs[0], allRowsAnyOrder)
 	addOver(in, x.Ordered || o.groupedTogether(in, x.On))
-	if first := o.firstOfOnlyGroup(g.inputs[0], x.On); first != nil {
-		addOver(first, true)
-	}
 	if x.Ordered {
 		addOver(o.best(g.inputs[0], required{fraction: c.fraction}), true)
 		return
@@ -291,16 +304,6 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
 		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
 	}
-}
-
-// firstOfOnlyGroup returns a plan for one row of a group if all of its rows are equal in some columns, or else nil.
-func (o *optimizer) firstOfOnlyGroup(in *group, columns []plan.ColumnID) plan.Node {
-	_, constants := o.provided(o.best(in, allRowsAnyOrder))
-	if !plan.ColumnSetOf(columns...).SubsetOf(constants) || in.node == nil || plan.NodeIsVolatile(in.node) ||
-		!o.Apply(plan.PushLimit) {
-		return nil
-	}
-	return o.bestOfMatches(in, plan.Semi)
 }
 
 // groupingOrders returns input orders in which the rows of each group are adjacent, and which the input provides
@@ -369,17 +372,12 @@ func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 // planExtrema plans an aggregation that consists only of min and max by reading one entry from the end of an index for
 // each. It returns nil if an aggregate has no suitable index.
 func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
-	input, items := x.Input, []plan.Item(nil)
-	if p, ok := input.(*plan.Project); ok {
-		input, items = p.Input, p.Items
-	}
-	scan, ok := input.(*plan.Scan)
-	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 || (items != nil && plan.NodeIsVolatile(x.Input)) {
+	if len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 {
 		return nil
 	}
 	var all plan.Node
 	for _, a := range x.Aggregates {
-		n := o.planExtremum(scan, items, a)
+		n := o.planExtremum(x.Input, a)
 		if n == nil {
 			return nil
 		}
@@ -393,47 +391,66 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 	return all
 }
 
-// planExtremum plans one aggregate for planExtrema. Its argument is a column of the scan or one of the items.
-func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.AggregateItem) plan.Node {
-	greatest := a.Function.Meaning == types.Max
-	if (!greatest && a.Function.Meaning != types.Min) || a.Filter != 0 || len(a.OrderBy) > 0 {
+// extremumRows returns the rows of an aggregation's input in which the column id is not NULL, or nil if no index can
+// provide them in order. The input must be a scan or UNION ALL, with or without a projection.
+func (o *optimizer) extremumRows(input plan.Node, id plan.ColumnID) plan.Node {
+	// For a row, IS NOT NULL would also reject a value with a NULL field.
+	isRow := o.TypeOf(id).Family == types.TupleFamily
+	if union, ok := unprojected(input).(*plan.SetOperation); ok {
+		if union.Operator != plan.Union || !union.All || isRow || !rerunnable(input) {
+			return nil
+		}
+		notNull := &plan.IsNull{Argument: o.Variable(id), Negated: true}
+		return o.prune(o.push(input, []plan.Scalar{notNull}), plan.ColumnSetOf(id))
+	}
+	var items []plan.Item
+	if p, ok := input.(*plan.Project); ok && !plan.NodeIsVolatile(p) {
+		input, items = p.Input, p.Items
+	}
+	scan, ok := input.(*plan.Scan)
+	if !ok {
 		return nil
 	}
-	c, id := *scan, a.Arguments[0]
+	c := *scan
 	var rows plan.Node = &c
 	var value plan.Scalar = o.Variable(id)
 	at := slices.IndexFunc(items, func(i plan.Item) bool { return i.ID == id })
-	var uncast *plan.Variable // There is no min or max for varchar.
-	if at >= 0 && plan.IsText(items[at].Value.Type()) {
-		uncast = indexedColumn(items[at].Value, plan.ColumnSetOf(scan.Output()...))
-	}
-	if uncast != nil {
-		value, id = uncast, uncast.ID
-	} else if at >= 0 && hasExpressionKey(scan.Table) && !plan.HasSubquery(items[at].Value) {
+	if at >= 0 && (hasExpressionKey(scan.Table) || sortedColumn(items[at].Value) != nil) &&
+		!plan.HasSubquery(items[at].Value) {
 		rows, value = &plan.Project{Input: &c, Items: items[at : at+1]}, items[at].Value
+		if v := sortedColumn(value); v != nil {
+			value = v
+		}
 	} else if !plan.ContainsColumn(scan.Columns, id) {
 		return nil
 	}
 	if at >= 0 || !plan.ColumnNeverNull(scan, id) {
-		if value.Type().Family == types.TupleFamily {
-			return nil // IS NOT NULL would also reject a value with a NULL field.
+		if isRow {
+			return nil
 		}
 		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: value, Negated: true})
 	}
 	c.Columns = keepColumns(scan.Columns, withScalars(plan.ColumnsOf(value), c.Filter))
-	key := plan.OrderKey{ID: id, Descending: greatest, NullsFirst: greatest}
-	g := o.groupOf(rows)
-	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})
-	if _, sorts := in.(*plan.Sort); sorts {
+	return rows
+}
+
+// planExtremum plans one aggregate for planExtrema.
+func (o *optimizer) planExtremum(input plan.Node, a plan.AggregateItem) plan.Node {
+	greatest := a.Function.Meaning == types.Max
+	if (!greatest && a.Function.Meaning != types.Min) || a.Filter != 0 || len(a.OrderBy) > 0 {
 		return nil
 	}
-	e := in.Estimated()
-	cost := e.Startup + (e.Cost-e.Startup)*fractionOf(1, e.Rows)
-	limit := &plan.Limit{Input: limitScan(in, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
-	var first plan.Node = costed(limit, 1, cost, cost)
-	if id != a.Arguments[0] {
-		first = o.projectOver(&plan.Project{Items: items[at : at+1]}, first)
+	id := a.Arguments[0]
+	rows := o.extremumRows(input, id)
+	if rows == nil {
+		return nil
 	}
+	key := plan.OrderKey{ID: id, Descending: greatest, NullsFirst: greatest}
+	first := o.best(o.groupOf(firstRowOf(&plan.Sort{Input: rows, Keys: []plan.OrderKey{key}})), allRowsAnyOrder)
+	if _, sorts := first.Inputs()[0].(*plan.Sort); sorts {
+		return nil
+	}
+	cost := first.Estimated().Cost
 	return costed(&plan.Aggregate{Input: first, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 

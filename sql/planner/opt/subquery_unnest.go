@@ -596,8 +596,8 @@ func (o *optimizer) findsExtrema(agg *plan.Aggregate, inner plan.Node, on []plan
 			return true
 		}
 		argument := a.Arguments[0]
-		if value := definitionOf(agg.Input, argument); value != nil {
-			argument = comparedColumn(plan.StripTextCast(value))
+		if v := sortedColumn(definitionOf(agg.Input, argument)); v != nil {
+			argument = v.ID
 		}
 		return !slices.ContainsFunc(o.indexesFor(scan, conditions), func(ix *catalog.Index) bool {
 			keys := o.indexOrder(scan, ix, false)
