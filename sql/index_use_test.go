@@ -145,3 +145,15 @@ func TestIndexOnTwoColumnsBeatsTheIntersectionOfTwoIndexes(t *testing.T) {
 		t.Errorf("the query reads %d entries", n)
 	}
 }
+
+func TestTriggerLooksUpTheRowsOfItsTransitionTable(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Rows(t, c, `CREATE TABLE task (id int PRIMARY KEY); CREATE TABLE run (id int PRIMARY KEY, done bool);
+		INSERT INTO run SELECT generate_series(1, 3000); ANALYZE run;
+		CREATE FUNCTION finish() RETURNS trigger LANGUAGE plpgsql
+			AS $$ BEGIN UPDATE run SET done = true FROM added WHERE run.id = added.id; RETURN NULL; END $$;
+		CREATE TRIGGER finish AFTER INSERT ON task REFERENCING NEW TABLE AS added EXECUTE FUNCTION finish()`)
+	if n := entriesRead(t, c, func() { sqltest.Rows(t, c, "INSERT INTO task VALUES (1), (2)") }); n > 10 {
+		t.Errorf("the trigger reads %d entries", n)
+	}
+}

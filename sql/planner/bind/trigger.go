@@ -136,7 +136,9 @@ func (b *binder) transitionTable(s *scope, e *parser.TableReference, name string
 	if !b.isTransitionTable(e.TableName) {
 		return nil, nil, nil
 	}
-	input := &plan.Input{Name: e.Name}
+	// The plan serves statements of any size. Lookups for many rows cost about as much as changing them did, whereas a
+	// scan for a few rows can cost far more.
+	input := &plan.Input{Estimate: plan.Estimate{Rows: expectedChanges}, Name: e.Name}
 	q := &query{node: input}
 	for _, f := range b.c.Trigger.RowType.Fields {
 		id := b.NewColumn(f.Name, f.Type)
