@@ -174,7 +174,7 @@ func (o *optimizer) addProject(c *candidates, g *group, x *plan.Project) {
 		for _, i := range x.Items {
 			if i.ID == k.ID {
 				k.ID = 0
-				if v, ok := i.Value.(*plan.Variable); ok {
+				if v := sortedColumn(i.Value); v != nil {
 					k.ID = v.ID
 				}
 				break
@@ -415,8 +415,12 @@ func (o *optimizer) extremumRows(input plan.Node, id plan.ColumnID) plan.Node {
 	var rows plan.Node = &c
 	var value plan.Scalar = o.Variable(id)
 	at := slices.IndexFunc(items, func(i plan.Item) bool { return i.ID == id })
-	if at >= 0 && hasExpressionKey(scan.Table) && !plan.HasSubquery(items[at].Value) {
+	if at >= 0 && (hasExpressionKey(scan.Table) || sortedColumn(items[at].Value) != nil) &&
+		!plan.HasSubquery(items[at].Value) {
 		rows, value = &plan.Project{Input: &c, Items: items[at : at+1]}, items[at].Value
+		if v := sortedColumn(value); v != nil {
+			value = v
+		}
 	} else if !plan.ContainsColumn(scan.Columns, id) {
 		return nil
 	}
