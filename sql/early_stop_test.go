@@ -20,7 +20,7 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		CREATE TABLE few (id int PRIMARY KEY, k int);
 		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text);
 		CREATE TABLE named (name text PRIMARY KEY);
-		CREATE TABLE typed (id int PRIMARY KEY, part int NOT NULL, size int NOT NULL, t text, n name, c char(9), ip inet);
+		CREATE TABLE typed (id int PRIMARY KEY, part int, size int NOT NULL, t text, n name, c char(9), ip inet);
 		CREATE INDEX ON typed (part, id);
 		CREATE INDEX ON typed (t text_pattern_ops);
 		CREATE INDEX ON typed (n);

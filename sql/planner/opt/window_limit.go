@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// limitWindow rewrites a Limit over window functions. If the query wants its rows in the window's order, a running total
-// needs only the first rows and their peers, lead() a few more, and any other function the rest of their partitions:
+// limitWindow rewrites a Limit over window functions. If the query wants its rows in the window's order, a running
+// total needs only the first rows and their peers, lead() a few more, and other functions the rest of their partitions:
 //
 //	Limit(n) → Sort(k) → Window(ORDER BY k)   becomes   … → Window(ORDER BY k) → Limit(n, WITH TIES) → Sort(k)
 func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
@@ -53,8 +53,9 @@ func (o *optimizer) limitWindowInput(x *plan.Limit, sort *plan.Sort, w *plan.Win
 	case ahead > 0:
 		// The last rows lack their successors. They must stay behind their peers, which a sort does not ensure.
 		needless = sort
-		most := &plan.Extremum{Arguments: []plan.Scalar{count, bigint(math.MaxInt64 - ahead)}, Least: true, T: types.Int8}
-		count = o.builtInCall("int8pl", o.binder.Fold(most), bigint(ahead))
+		most := bigint(math.MaxInt64 - ahead)
+		count = o.binder.Fold(&plan.Extremum{Arguments: []plan.Scalar{count, most}, Least: true, T: types.Int8})
+		count = o.builtInCall("int8pl", count, bigint(ahead))
 	}
 	if len(keys) == 0 || !o.Apply(plan.LimitWindow) {
 		return x

@@ -205,13 +205,15 @@ func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counte
 }
 
 func classRows(s *systemtable.Scan) error {
-	owners, err := roleIDs(s)
-	if err != nil {
-		return err
-	}
 	all, err := s.Relations()
 	if err != nil {
 		return err
+	}
+	var owners map[string]catalog.ID
+	if s.Uses("relowner") {
+		if owners, err = roleIDs(s); err != nil {
+			return err
+		}
 	}
 	var counters map[catalog.ID]*catalog.RowCounters
 	if s.Uses("relpages", "reltuples") {
