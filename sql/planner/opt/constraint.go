@@ -2,6 +2,7 @@ package opt
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -66,12 +67,16 @@ func (o *optimizer) negatedComparison(c plan.Scalar) *plan.Call {
 	if !ok || negatedComparisons[call.Function.Comparison()] == "" {
 		return nil
 	}
-	name := negatedComparisons[call.Function.Comparison()]
-	opposite, err := o.binder.Operator(string(name), call.Arguments[0], call.Arguments[1])
-	if err != nil || opposite.Function.Comparison() != name {
+	return o.comparedBy(negatedComparisons[call.Function.Comparison()], call)
+}
+
+// comparedBy returns another comparison of the operands of a comparison, or nil if their types lack it.
+func (o *optimizer) comparedBy(name types.Comparison, call *plan.Call) *plan.Call {
+	other, err := o.binder.Operator(string(name), call.Arguments[0], call.Arguments[1])
+	if err != nil || other.Function.Comparison() != name {
 		return nil
 	}
-	return opposite
+	return other
 }
 
 // indexedColumn returns the column that s refers to, if it is in own, the set of the scanned table's columns. It looks
@@ -113,6 +118,20 @@ func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
 }
 
+var bytewiseComparisons = map[types.Meaning]types.Comparison{
+	types.BytesLess: "<", types.BytesLessOrEqual: "<=", types.BytesGreater: ">", types.BytesGreaterOrEqual: ">=",
+}
+
+// keyComparison returns the comparison in the order of index keys that a call makes, or "". That includes ~<~ and its
+// relatives if the collation of the operands orders them by their bytes too.
+func keyComparison(x *plan.Call) types.Comparison {
+	isLinguistic := func(s plan.Scalar) bool { return s.Type().Collation.IsLinguistic() }
+	if name := bytewiseComparisons[x.Function.Meaning]; name != "" && !slices.ContainsFunc(x.Arguments, isLinguistic) {
+		return name
+	}
+	return x.Function.Comparison()
+}
+
 func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
 	if len(x.Arguments) == 2 && x.Function.MatchBounds != nil {
 		return matchBounds(x, own)
@@ -123,7 +142,7 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if m := x.Function.Meaning; m == types.Subnet || m == types.Supernet {
 		return o.constrainSubnet(x, own)
 	}
-	name, column, value := keyComparison(x.Function), indexedColumn(x.Arguments[0], own), x.Arguments[1]
+	name, column, value := keyComparison(x), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {
 		column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]
 		if column == nil {
@@ -162,18 +181,6 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 		return constrainPattern(x, column)
 	}
 	return nil
-}
-
-var byteComparisons = map[types.Meaning]types.Comparison{
-	types.BytesLess: "<", types.BytesLessOrEqual: "<=", types.BytesGreater: ">", types.BytesGreaterOrEqual: ">=",
-}
-
-// keyComparison returns the comparison in the order of an index that a binary function makes, or "".
-func keyComparison(f *types.Bound) types.Comparison {
-	if name := byteComparisons[f.Meaning]; name != "" && !f.Args[0].Collation.IsLinguistic() {
-		return name
-	}
-	return f.Comparison()
 }
 
 // constrainSubnet derives the range from the first to the last address of a network for address << network.
