@@ -268,8 +268,17 @@ func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constrai
 	if t.IsCollatable() && !t.CollatesLike(x.Left.Type()) {
 		return nil
 	}
-	loosest := o.binder.Fold(&plan.Extremum{Arguments: items, Least: x.Operator.Comparison()[0] == '>', T: t})
+	loosest := o.foldExtremum(&plan.Extremum{Arguments: items, Least: x.Operator.Comparison()[0] == '>', T: t})
 	return o.constrainCall(&plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, loosest}}, own)
+}
+
+// foldExtremum returns the value of GREATEST or LEAST if its arguments are constants, and otherwise e itself.
+func (o *optimizer) foldExtremum(e *plan.Extremum) plan.Scalar {
+	if !plan.AllConstant(e.Arguments) {
+		return e
+	}
+	value, _ := valueOfExtremum(e)(o.logical.Types, nil)
+	return &plan.Constant{Value: value, T: e.T}
 }
 
 // isInequality reports whether f is one of the comparisons <, <=, > and >=.

@@ -54,7 +54,7 @@ func (o *optimizer) limitWindowInput(x *plan.Limit, sort *plan.Sort, w *plan.Win
 		// The last rows lack their successors. They must stay behind their peers, which a sort does not ensure.
 		needless = sort
 		most := bigint(math.MaxInt64 - ahead)
-		count = o.binder.Fold(&plan.Extremum{Arguments: []plan.Scalar{count, most}, Least: true, T: types.Int8})
+		count = o.foldExtremum(&plan.Extremum{Arguments: []plan.Scalar{count, most}, Least: true, T: types.Int8})
 		count = o.builtInCall("int8pl", count, bigint(ahead))
 	}
 	if len(keys) == 0 || !o.Apply(plan.LimitWindow) {
