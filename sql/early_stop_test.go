@@ -21,7 +21,7 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		CREATE TABLE many (id bigint PRIMARY KEY, few int, k int, at int, list int[], name text, serial int,
 			state text);
 		CREATE TABLE named (name text PRIMARY KEY);
-		CREATE TABLE typed (id int PRIMARY KEY, part int NOT NULL, size int NOT NULL, t text, n name, c char(9), ip inet);
+		CREATE TABLE typed (id int PRIMARY KEY, part int, size int NOT NULL, t text, n name, c char(9), ip inet);
 		CREATE INDEX ON typed (part, id);
 		CREATE INDEX ON typed (t text_pattern_ops);
 		CREATE INDEX ON typed (n);
@@ -120,5 +120,21 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 	whole := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) SELECT * FROM many ORDER BY at LIMIT 5 OFFSET 2900")
 	if !regexp.MustCompile(`using many_at_idx.*pairs=`).MatchString(whole) {
 		t.Errorf("a deep OFFSET should skip the entries of an index:\n%s", whole)
+	}
+}
+
+// A key with more entries than a page takes several pages of the scan cache, each with its own part of the changes.
+func TestCachedLookupsOfALargeKey(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE parent AS SELECT i id FROM generate_series(0, 199) i;
+		CREATE TABLE child (parent int, n int, PRIMARY KEY (parent, n));
+		INSERT INTO child SELECT 0, 2 * i FROM generate_series(1, 9000) i; ANALYZE parent, child`)
+	const total = "SELECT count(*), sum(n) FROM child"
+	sqltest.Run(t, c, total)
+	sqltest.Run(t, c, `DELETE FROM child WHERE n IN (2, 16384, 16386, 18000);
+		INSERT INTO child VALUES (0, 3), (0, 16385), (0, 16387), (0, 18001)`)
+	got := sqltest.Rows(t, c, "/*+ Leading((parent child)) NestLoop(parent child) */"+total+" JOIN parent ON id = parent")
+	if want := "9000,81009004"; got != want {
+		t.Errorf("the join yields %s, want %s", got, want)
 	}
 }
