@@ -58,8 +58,8 @@ func TestEachKindOfIndexServesEachUseOfItsKey(t *testing.T) {
 	const columns = "(id int PRIMARY KEY, k int, s varchar(20), tenant int, gone date, hidden bool, pad text)"
 	const manual = " WITH (autovacuum_enabled = off)"
 	sqltest.Rows(t, c, "CREATE TABLE unindexed "+columns+manual+fmt.Sprintf(`;
-		INSERT INTO unindexed SELECT i, nullif(i / 4, 7), 's' || i / 4, i %% 2, CASE i %% 10 WHEN 0 THEN current_date END,
-			nullif(i %% 10, 1) = 0, 'p' || i FROM generate_series(1, %d) i;
+		INSERT INTO unindexed SELECT i, nullif(i / 4, 7), 's' || i / 4, i %% 2,
+			CASE i %% 10 WHEN 0 THEN current_date END, nullif(i %% 10, 1) = 0, 'p' || i FROM generate_series(1, %d) i;
 		CREATE TABLE few (n int PRIMARY KEY); INSERT INTO few VALUES (7), (1002), (1003); ANALYZE`, indexedRows))
 	for _, kind := range indexKinds {
 		setup := "CREATE TABLE <name> " + columns + manual + "; CREATE INDEX ON <name> <index>"
@@ -138,8 +138,8 @@ func TestForeignKeysUsePartialIndexesThatHaveAllReferences(t *testing.T) {
 func TestIndexOnTwoColumnsBeatsTheIntersectionOfTwoIndexes(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int, b int, pad text);
-		INSERT INTO t SELECT i, CASE WHEN i % 13 = 0 THEN 0 ELSE i % 500 END, CASE WHEN i % 11 = 0 THEN 0 ELSE i % 500 END
-			FROM generate_series(1, 10000) i;
+		INSERT INTO t SELECT i, CASE WHEN i % 13 = 0 THEN 0 ELSE i % 500 END,
+			CASE WHEN i % 11 = 0 THEN 0 ELSE i % 500 END FROM generate_series(1, 10000) i;
 		CREATE INDEX ON t (a); CREATE INDEX ON t (b); CREATE INDEX ON t (a, b); ANALYZE t`)
 	if n := entriesRead(t, c, func() { sqltest.Rows(t, c, "SELECT pad FROM t WHERE a = 0 AND b = 0") }); n > 200 {
 		t.Errorf("the query reads %d entries", n)
