@@ -133,7 +133,8 @@ func TestCachedLookupsOfALargeKey(t *testing.T) {
 	sqltest.Run(t, c, total)
 	sqltest.Run(t, c, `DELETE FROM child WHERE n IN (2, 16384, 16386, 18000);
 		INSERT INTO child VALUES (0, 3), (0, 16385), (0, 16387), (0, 18001)`)
-	got := sqltest.Rows(t, c, "/*+ Leading((parent child)) NestLoop(parent child) */"+total+" JOIN parent ON id = parent")
+	const lookups = "/*+ Leading((parent child)) NestLoop(parent child) */"
+	got := sqltest.Rows(t, c, lookups+total+" JOIN parent ON id = parent")
 	if want := "9000,81009004"; got != want {
 		t.Errorf("the join yields %s, want %s", got, want)
 	}

@@ -149,7 +149,8 @@ func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
 		query := fmt.Sprintf("SELECT count(note) FROM job WHERE at < %d;", bound)
 		shown := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, COSTS OFF) "+query)
 		read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) })
-		if (read == 900) != strings.Contains(shown, "Seq Scan") || !strings.Contains(shown, fmt.Sprint("rows=", bound-1)) {
+		hasItsValue := strings.Contains(shown, fmt.Sprint("rows=", bound-1))
+		if (read == 900) != strings.Contains(shown, "Seq Scan") || !hasItsValue {
 			t.Errorf("%s reads %d entries, but EXPLAIN shows\n%s", query, read, shown)
 		}
 		shared += strings.Count(shown, "$1")

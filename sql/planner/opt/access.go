@@ -202,7 +202,8 @@ func addNotNull(
 // returns nil unless one of the conditions is an OR in which every disjunct constrains a further column of the index.
 func (o *optimizer) pathOfOr(scan *plan.Scan, conditions []plan.Scalar, prefix *path) *path {
 	for i, c := range conditions {
-		if arms := o.armsOf(c, plan.FindColumn(scan.Columns, prefix.index.Columns[prefix.columns].Column)); arms != nil {
+		key := plan.FindColumn(scan.Columns, prefix.index.Columns[prefix.columns].Column)
+		if arms := o.armsOf(c, key); arms != nil {
 			if p := o.pathOfArms(scan, conditions, prefix, arms, i); p != nil {
 				return p
 			}

@@ -13,8 +13,8 @@ import (
 // also go wrong by not stopping as early as expected.
 
 // An execution is misestimated if it reads at least minMisestimatedPairs, and either its work is misestimatedFactor
-// times its whole estimated cost, or it sorts missedLimitFactor times the estimated rows for a LIMIT. With so many rows,
-// a plan that stops early would have been cheaper than it seemed.
+// times its whole estimated cost, or it sorts missedLimitFactor times the estimated rows for a LIMIT. With so many
+// rows, a plan that stops early would have been cheaper than it seemed.
 const minMisestimatedPairs, misestimatedFactor, missedLimitFactor = 1000, 4, 10
 
 // MayBeMisestimated reports whether FindingsOf is worth calling for an execution with the given exec.Query.Work.

@@ -328,8 +328,8 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 // condition on the table alone, for the key column after the joined ones.
 func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 	scan, ok := p.right.node.(*plan.Scan)
-	if !ok || p.kind == plan.Right || len(p.rest)+len(scan.Filter) == 0 || slices.ContainsFunc(p.on, plan.HasSubquery) ||
-		slices.ContainsFunc(p.on, plan.IsVolatile) || !rerunnable(scan) {
+	if !ok || p.kind == plan.Right || len(p.rest)+len(scan.Filter) == 0 || !rerunnable(scan) ||
+		slices.ContainsFunc(p.on, plan.HasSubquery) || slices.ContainsFunc(p.on, plan.IsVolatile) {
 		return false
 	}
 	own := plan.ColumnSetOf(scan.Output()...)

@@ -152,7 +152,7 @@ type candidates struct {
 	after []plan.Scalar
 }
 
-// pairsOf yields the ways to join the relations of g. Candidates that are added meanwhile get the way's last conditions.
+// pairsOf yields the ways to join the relations of g. The candidates for each get its joinPair.after on top.
 func (c *candidates) pairsOf(g *group) iter.Seq[*joinPair] {
 	return func(yield func(*joinPair) bool) {
 		for _, p := range g.pairs {

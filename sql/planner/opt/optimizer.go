@@ -108,7 +108,7 @@ type optimizer struct {
 	// statistics has an entry for each scanned table that has statistics.
 	statistics  map[catalog.ID]*statistics.Table
 	expressions []analyzedExpression
-	// cteRows has the estimated row count of each CTE that has been planned, and workRows that of each recursion's step.
+	// cteRows has the estimated row count of each CTE that has been planned, and workRows that of each WorkScan.
 	cteRows  map[*plan.CTE]float64
 	workRows map[*plan.WorkTable]float64
 	// hierarchySizes caches the results of hierarchySize.
