@@ -41,8 +41,8 @@ const (
 	danglingClass
 	extensionClass
 	guardedClass // tables that are Guarded, in all databases
-	onlineClass  // tables with a running online change, in all databases
 	typedClass   // descriptors with user-defined types, in all databases
+	onlineClass  // tables with a running online change, in all databases
 )
 
 // WithOID selects the descriptor that has an OID or contains an object with it, such as an index, a constraint, a

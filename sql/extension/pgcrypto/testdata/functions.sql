@@ -15,9 +15,10 @@ FROM unnest(ARRAY['md5', 'SHA1', 'sha224', 'sha256', 'sha384', 'sha512', 'sha3-2
 SELECT digest('a', 'none');
 --> ERROR 22023: Cannot use "none": No such hash algorithm
 SELECT crypt(password, salt)
-FROM unnest(ARRAY['', 'secret', 'pässwörd', repeat('long', 20)]) password,
+FROM unnest(ARRAY['', 'secret', 'pässwörd', repeat('long', 20)]) WITH ORDINALITY p(password, i),
     unnest(ARRAY['Xy', '_J9..salt', '$1$saltsalt$', '$1$s', '$2a$04$abcdefghijklmnopqrstuv',
-        '$2x$04$abcdefghijklmnopqrstuv']) salt;
+        '$2x$04$abcdefghijklmnopqrstuv']) WITH ORDINALITY s(salt, k)
+ORDER BY i, k;
 --> crypt
 --> Xy6BRO1hsVwb.
 --> _J9..salt7oN3Rp4tKOo
