@@ -1,8 +1,7 @@
 package sql_test
 
 import (
-	"regexp"
-	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
@@ -43,7 +42,6 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 			CASE WHEN i % 500 = 0 THEN 'open' ELSE 'done' END FROM generate_series(1, 3000) i;
 		INSERT INTO named SELECT name || ' and more' FROM many`)
 	sqltest.Run(t, c, "ANALYZE")
-	pairs := regexp.MustCompile(`pairs=(\d+)`)
 	for _, query := range []string{
 		"SELECT * FROM many WHERE top(list) = 7",
 		"SELECT * FROM many WHERE tens(list) && tens('{70}')",
@@ -108,18 +106,16 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		"SELECT c FROM typed WHERE c ~ '^123'",
 		"SELECT ip FROM typed WHERE ip << '10.0.1.0/28' OR '10.0.2.0/28' >>= ip",
 	} {
-		plan, read := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) "+query), 0
-		for _, m := range pairs.FindAllStringSubmatch(plan, -1) {
-			n, _ := strconv.Atoi(m[1])
-			read += n
-		}
-		if read > 800 {
-			t.Errorf("%s reads %d entries:\n%s", query, read, plan)
+		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) }); read > 800 {
+			t.Errorf("%s reads %d entries:\n%s", query, read, sqltest.Explain(t, c, query))
 		}
 	}
-	whole := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, BUFFERS) SELECT * FROM many ORDER BY at LIMIT 5 OFFSET 2900")
-	if !regexp.MustCompile(`using many_at_idx.*pairs=`).MatchString(whole) {
-		t.Errorf("a deep OFFSET should skip the entries of an index:\n%s", whole)
+	const page = "SELECT * FROM many ORDER BY at LIMIT "
+	sqltest.Run(t, c, "PREPARE page AS "+page+"$1 OFFSET $2")
+	for _, query := range []string{page + "5 OFFSET 2900", "EXECUTE page (5, 2900)"} {
+		if plan := sqltest.Explain(t, c, query); !strings.Contains(plan, "using many_at_idx") {
+			t.Errorf("a deep OFFSET should skip the entries of an index:\n%s", plan)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -13,22 +14,25 @@ import (
 const minDeepOffset = 1000
 
 // deepOffset returns the rows that a Limit skips if they are many and most of those that it reads, and otherwise 0.
-func deepOffset(x *plan.Limit) float64 {
-	total, known := plan.ConstantLimit(x)
-	if !known || x.Offset == nil || x.WithTies {
+func (o *optimizer) deepOffset(x *plan.Limit) float64 {
+	if x.Offset == nil || x.Count == nil || x.WithTies {
 		return 0
 	}
-	offset := x.Offset.(*plan.Constant).Value.I
-	if offset < minDeepOffset || lookupCost*(total-offset) > offset {
+	total := o.limitOf(x, math.MaxInt32)
+	if total < minDeepOffset {
 		return 0
 	}
-	return float64(offset)
+	count := o.limitOf(&plan.Limit{Count: x.Count}, math.MaxInt32)
+	if offset := total - count; offset >= minDeepOffset && lookupCost*count <= offset {
+		return offset
+	}
+	return 0
 }
 
 // skippedCost returns the part of the cost of n, the input of the Limit x, that the OFFSET saves.
-func skippedCost(x *plan.Limit, n plan.Node) float64 {
+func (o *optimizer) skippedCost(x *plan.Limit, n plan.Node) float64 {
 	if j, ok := unprojected(n).(*plan.IndexJoin); ok && len(j.Filter) == 0 && j.Lock == (plan.Locking{}) {
-		return min(deepOffset(x), j.Rows) * lookupCost
+		return min(o.deepOffset(x), j.Rows) * lookupCost
 	}
 	return 0
 }
@@ -36,15 +40,15 @@ func skippedCost(x *plan.Limit, n plan.Node) float64 {
 // bestForLimit returns the cheapest input for the Limit x, which reads the given part of the group's rows.
 func (o *optimizer) bestForLimit(x *plan.Limit, g *group, need required) plan.Node {
 	in := o.best(g, need)
-	if deepOffset(x) == 0 {
+	if o.deepOffset(x) == 0 {
 		return in
 	}
 	o.hasDeepOffset = true
 	cost := func(n plan.Node) float64 {
-		return need.costOf(n.Estimated().Startup, n.Estimated().Cost) - skippedCost(x, n)
+		return need.costOf(n.Estimated().Startup, n.Estimated().Cost) - o.skippedCost(x, n)
 	}
 	early := o.best(g, required{fraction: fractionOf(1, o.rowsOf(g))})
-	if skippedCost(x, early) > 0 && cost(early) < cost(in) && o.violations(early) <= o.violations(in) {
+	if o.skippedCost(x, early) > 0 && cost(early) < cost(in) && o.violations(early) <= o.violations(in) {
 		return early
 	}
 	return in
@@ -56,7 +60,7 @@ func (o *optimizer) sortOnlyKeys(n plan.Node) plan.Node {
 	if _, isAppend := n.(*plan.Append); isAppend || !o.hasDeepOffset {
 		return n
 	}
-	if x, ok := n.(*plan.Limit); ok && deepOffset(x) > 0 {
+	if x, ok := n.(*plan.Limit); ok && o.deepOffset(x) > 0 {
 		return plan.MapNode(n, o.fetchAfterSort, keepScalar)
 	}
 	return plan.MapNode(n, o.sortOnlyKeys, keepScalar)

@@ -476,7 +476,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 		c := *x
 		c.Input = in
 		e := in.Estimated()
-		costed(&c, o.rowsOf(g), e.Startup, max(e.Startup, need.costOf(e.Startup, e.Cost)-skippedCost(x, in)))
+		costed(&c, o.rowsOf(g), e.Startup, max(e.Startup, need.costOf(e.Startup, e.Cost)-o.skippedCost(x, in)))
 		return &c
 	}
 	if need.fraction == 1 {
