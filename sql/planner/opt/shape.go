@@ -174,7 +174,7 @@ func scanAccess(n *plan.Scan) plan.Access {
 	case n.Nearest != nil:
 		a.Also, a.Indexes[0] = 0, n.Nearest.Index
 	case n.Index == &n.Table.Primary && n.Spans == nil && !n.Reverse:
-		a.Method = hint.SeqScan
+		a.Method, a.Whole = hint.SeqScan, true
 		if !n.ForOrder {
 			a.Also = 0
 		}

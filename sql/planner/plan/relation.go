@@ -74,8 +74,8 @@ type Access struct {
 	// Method is the one that EXPLAIN shows. A hint that asks for one of Also is satisfied too.
 	Method, Also hint.Method
 	Indexes      []*catalog.Index
-	// Whole is set if all of a secondary index is read. Aimless is set if all rows are fetched through one whose order
-	// is not needed.
+	// Whole is set if all of an index is read. Aimless is set if all rows are fetched through a secondary index whose
+	// order is not needed.
 	Whole, Aimless bool
 }
 
