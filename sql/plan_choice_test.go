@@ -158,6 +158,15 @@ func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
 	if shared == 0 {
 		t.Error("no query has used the plan for other literals")
 	}
+	for range 3 {
+		sqltest.Run(t, c, "DELETE FROM job WHERE at < 0")
+	}
+	sqltest.Run(t, c, "EXPLAIN ANALYZE DELETE FROM job WHERE at < 9; -- DELETE FROM job WHERE at < 900")
+	sqltest.Script(t, c, "SELECT count(*) FROM job -> (892)")
+	hinted := sqltest.Rows(t, c, "/*+ SeqScan(job) */ EXPLAIN DELETE FROM job WHERE at < 0")
+	if !strings.Contains(hinted, "Seq Scan") {
+		t.Errorf("EXPLAIN shows the plan without the hint:\n%s", hinted)
+	}
 }
 
 // A condition on the result of outer joins must wait for all of them, in whichever order they run.

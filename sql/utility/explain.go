@@ -252,11 +252,14 @@ func (u *Runner) planOfExecute(
 func (u *Runner) planOfLiterals(
 	ctx context.Context, source *planning.Source, own *planning.Cached,
 ) (*planning.Cached, []types.Datum, error) {
-	at := strings.LastIndex(source.Text, strings.TrimSpace(source.Explained().Statement.Text))
-	if at < 0 || u.Tx.InRoutine() {
+	if own.Plan.Hints != nil || !source.Syntax.IsPostgres() || u.Tx.InRoutine() {
 		return own, nil, nil
 	}
-	p, values, err := u.Statements.FindParameterized(ctx, source.Text[at:])
+	text := strings.Trim(source.Explained().Statement.Text, "; \t\r\n")
+	p, values, err := u.Statements.FindParameterized(ctx, text)
+	if p == nil && err == nil {
+		p, values, err = u.Statements.FindParameterized(ctx, text+";")
+	}
 	if p == nil {
 		return own, nil, err
 	}
