@@ -82,6 +82,8 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		"SELECT DISTINCT ON (m.k) m.name FROM many m JOIN few f ON f.id = m.k WHERE m.k = 1 ORDER BY m.k, m.at",
 		"SELECT * FROM many a LEFT JOIN many b ON b.id = a.at JOIN few f ON f.id = a.id WHERE b.name IS NULL",
 		"SELECT m.name FROM many m WHERE (m.at, m.k) IN (SELECT unnest('{1,2}'::int[]), unnest(ARRAY[1, 2]))",
+		"SELECT * FROM many a LEFT JOIN many b ON b.at = a.id WHERE NOT b.id > 5",
+		"SELECT a.name, b.name FROM many a LEFT JOIN many b ON b.at = a.id ORDER BY a.at, b.k LIMIT 5",
 		"SELECT n FROM counted ORDER BY at LIMIT 3",
 		"SELECT sum(n) FILTER (WHERE at = 2), max(CASE WHEN at = 3 THEN n END) FROM counted WHERE id < 200",
 		"SELECT CASE WHEN at = 3 THEN (SELECT n) END FROM counted WHERE id < 200",

@@ -2,6 +2,7 @@ package sql_test
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -270,6 +271,25 @@ func TestMisestimatedPlanIsReplaced(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+// The newest orders have no items, and the other index of the items looks selective although it is not for most orders.
+func TestAttemptsAreBounded(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE purchase (id int PRIMARY KEY, tenant int);
+		CREATE TABLE item (purchase int, n int, tenant int, PRIMARY KEY (purchase, n)); CREATE INDEX ON item (tenant);
+		INSERT INTO purchase SELECT i, i % 2 * (i % 199) FROM generate_series(1, 5000) i;
+		INSERT INTO item SELECT id, n, tenant FROM purchase, generate_series(1, 2) n WHERE id <= 3000; ANALYZE`)
+	const query = "SELECT id FROM purchase p WHERE EXISTS (SELECT FROM item WHERE purchase = p.id AND tenant = p.tenant)"
+	for _, query := range []string{query + " ORDER BY id DESC LIMIT 2", query + " AND id > 3000 LIMIT 1"} {
+		var reads []int
+		for range 6 {
+			reads = append(reads, entriesRead(t, c, func() { sqltest.Rows(t, c, query) }))
+		}
+		if slices.Max(reads) > 100_000 {
+			t.Errorf("the executions of %s read %v entries", query, reads)
 		}
 	}
 }

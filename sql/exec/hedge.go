@@ -55,10 +55,14 @@ func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
 	return h, out, err
 }
 
-// spend counts the cost of a read by the first input. h may be nil.
-func (h *hedge) spend(cost int64) {
-	if h != nil {
-		h.budget.Add(-cost)
+// spend counts a read by the first input, with its share of Query.Work. h may be nil.
+func (h *hedge) spend(pairs, work int64) {
+	switch {
+	case h == nil:
+	case h.node.Trial:
+		h.budget.Add(-work)
+	default: // The budget is an estimate, which does not count on the scan cache.
+		h.budget.Add(-max(pairs, work))
 	}
 }
 

@@ -492,7 +492,6 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 func (f *fetcher) countCached(r segmentRange) {
 	const speedup = 8 // They are already decoded.
 	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/speedup)
-	f.hedged.spend(int64(r.end - r.first))
 	if f.rt.env.Statistics {
 		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}

@@ -334,7 +334,6 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	for i := range responses {
 		r := &responses[i]
 		span := f.spans[i]
-		f.hedged.spend(r.NumKeys + lookupPairs)
 		for _, revision := range r.Revisions {
 			f.revisions[string(revision.Key)] = revision
 		}
@@ -448,6 +447,7 @@ func (f *fetcher) countPairs(pairs, work int64) {
 	f.stats().pairs.Add(pairs)
 	f.stats().work.Add(work)
 	f.rt.work.Add(work)
+	f.hedged.spend(pairs, work)
 	f.uncounted += pairs
 }
 

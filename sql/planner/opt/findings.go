@@ -29,8 +29,10 @@ func isMisestimated(p *plan.Plan, nodes []plan.Observed, work int64) bool {
 	expected := p.Root.Estimated().Cost
 	for _, n := range nodes {
 		switch x := n.Node.(type) {
-		case *plan.Hedge: // Using the fallback is a part of the plan.
-			expected += x.Budget + x.Fallback.Estimated().Cost
+		case *plan.Hedge:
+			if !x.Trial { // Using the fallback is a part of the plan.
+				expected += x.Budget + x.Fallback.Estimated().Cost
+			}
 		case *plan.Sort:
 			rows := observed[x.Input].Rows / max(1, n.Loops)
 			if x.Limit > 0 && rows >= minMisestimatedPairs && float64(rows) > missedLimitFactor*x.Rows {

@@ -24,7 +24,9 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 		return hinted
 	}
 	bet, forced := limit.Input.Estimated(), o.options.Disabled&plan.UnhedgedLimits != 0
-	risksLittle := !forced && (bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows)
+	// Once an execution has been misestimated, the expectation that most entries match is not trusted.
+	mostMatch := entriesRead(limit.Input) < 2*bet.Rows && o.options.Findings == nil
+	risksLittle := !forced && (bet.Cost-bet.Startup < minHedgedCost || mostMatch)
 	if risksLittle || !isRepeatable(limit) {
 		return limit
 	}
@@ -42,6 +44,25 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 		h.Budget = 0
 	}
 	return costed(h, limit.Rows, limit.Cost, limit.Cost)
+}
+
+// onTrial returns the corrected plan for a normalized tree. If the findings have a budget, the original plan becomes its
+// fallback, because nothing has shown yet that the other estimates are any better.
+func (o *optimizer) onTrial(tree, corrected plan.Node) plan.Node {
+	f := o.options.Findings
+	if f == nil || f.Budget == 0 || !isRepeatable(corrected) {
+		return corrected
+	}
+	o.options.Findings = nil
+	g := o.groupOf(tree)
+	original := o.best(g, allRowsAnyOrder)
+	o.options.Findings = f
+	if !o.Apply(plan.HedgeLimit) {
+		return corrected
+	}
+	h, e := newHedge(g, corrected, original, float64(f.Budget)), corrected.Estimated()
+	h.Trial = true
+	return costed(h, e.Rows, e.Startup, e.Cost)
 }
 
 // newHedge combines two plans of a group. Either may lack a column that only a condition uses, because the predicate of
@@ -72,7 +93,7 @@ func isRepeatable(n plan.Node) bool {
 			return false
 		}
 	case *plan.Limit, *plan.Project, *plan.Filter, *plan.Sort, *plan.Join, *plan.LookupJoin, *plan.DistinctRows,
-		*plan.Aggregate, *plan.Values:
+		*plan.Aggregate, *plan.Values, *plan.Window, *plan.SetOperation, *plan.Hedge:
 	default:
 		return false
 	}

@@ -312,9 +312,10 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	inputs := []plan.Node{o.best(p.left, required{fraction: c.fraction})}
 	// With a LIMIT, a left input in the required order lets the join stop early. How early is only an estimate, so
 	// the plan is considered only if the right input stays cheap when the estimate is wrong.
-	mayStopEarly := len(c.order) > 0 && c.fraction < 1 && p.left.hasKeys(c.order)
-	if mayStopEarly && (searches || isScan(unprojected(p.right.node)) || p.right.node == nil) {
-		inputs = append(inputs, o.best(p.left, c.required))
+	if c.fraction < 1 && (searches || isScan(unprojected(p.right.node)) || p.right.node == nil) {
+		if left := o.orderedLeft(c, p); left != nil {
+			inputs = append(inputs, left)
+		}
 	}
 	for _, left := range slices.Compact(inputs) {
 		if l := left.Estimated(); !c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) {

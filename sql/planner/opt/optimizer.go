@@ -75,6 +75,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	o.verify("search", logical.Plan.Root)
 	o.describePlan(logical.Plan)
+	logical.Plan.Root = o.onTrial(root, logical.Plan.Root)
 	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(logical.Plan.Root))
 	o.verify("postpone", logical.Plan.Root)
 	o.finishAssumptions()

@@ -35,9 +35,16 @@ type Findings struct {
 	Rows map[RelationSet]float64
 	// Costs has the cost of the accesses that made up most of an execution's reads.
 	Costs map[AccessKey]float64
+	// Budget is the work after which a corrected plan that is on trial gives way to the original, or 0.
+	Budget int64
 }
 
-// With returns the findings of f and other. Those of other take precedence.
+// WithBudget returns the same findings with another Budget.
+func (f *Findings) WithBudget(budget int64) *Findings {
+	return &Findings{Rows: f.Rows, Costs: f.Costs, Budget: budget}
+}
+
+// With returns the findings of f and other, without a Budget. Those of other take precedence.
 func (f *Findings) With(other *Findings) *Findings {
 	both := &Findings{Rows: map[RelationSet]float64{}, Costs: map[AccessKey]float64{}}
 	for _, one := range []*Findings{f, other} {

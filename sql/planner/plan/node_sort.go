@@ -92,6 +92,8 @@ type Hedge struct {
 	Columns         []ColumnID // those that both plans yield
 	// Required, an int8, is nil or the number of rows that Input must yield. With fewer, Fallback runs instead.
 	Required Scalar
+	// Trial is set if Input is a corrected plan and Fallback the original. Budget is then a measured amount of work.
+	Trial bool
 }
 
 // Output returns Columns.

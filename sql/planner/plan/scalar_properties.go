@@ -316,9 +316,6 @@ func DependsOnSettings(s Scalar) bool {
 // RejectsNulls reports whether a condition cannot be true if all of columns are NULL.
 func RejectsNulls(c Scalar, columns ColumnSet) bool {
 	switch x := c.(type) {
-	case *Call:
-		return IsStrict(x) &&
-			slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })
 	case *And:
 		return slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return RejectsNulls(a, columns) })
 	case *Or:
@@ -329,10 +326,10 @@ func RejectsNulls(c Scalar, columns ColumnSet) bool {
 		return nullWith(x.Left, columns)
 	case *AnyAll:
 		return !x.All && nullWith(x.Left, columns)
-	case *Variable:
-		return columns.Has(x.ID)
+	case *IsTruth:
+		return (x.Value == Unknown) == x.Negated && nullWith(x.Argument, columns)
 	}
-	return false
+	return nullWith(c, columns)
 }
 
 // nullWith reports whether s is NULL if all of columns are NULL.
@@ -342,6 +339,8 @@ func nullWith(s Scalar, columns ColumnSet) bool {
 		return columns.Has(x.ID)
 	case *Cast:
 		return nullWith(x.Input, columns)
+	case *Not:
+		return nullWith(x.Argument, columns)
 	case *Call:
 		return IsStrict(x) &&
 			slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })

@@ -22,6 +22,8 @@ const (
 	maxAttempts = 3
 	// minGain is how many times less a plan must read to replace the best one so far.
 	minGain = 1.5
+	// budgetFactor is how many times the work of the original plan an attempt may do before it gives up.
+	budgetFactor = 2
 	// maxTrials is the number of sets of values whose trials are remembered.
 	maxTrials = 8
 	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
@@ -143,9 +145,9 @@ func (c *Corrector) withdrawGeneral() {
 
 // begin starts a trial after a misestimated execution of the original plan.
 func (c *Corrector) begin(e Execution) {
-	t := trial{values: e.Values, current: e.Found, bestWork: e.Work}
+	t := trial{values: e.Values, current: e.Found.WithBudget(budgetFactor * e.Work), bestWork: e.Work}
 	if e.Failed {
-		t.bestWork = math.MaxInt64
+		t.current, t.bestWork = e.Found, math.MaxInt64
 	}
 	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
 	c.bad, c.spent = c.bad+1, 0
@@ -160,12 +162,12 @@ func (t *trial) judge(e Execution) {
 		return
 	}
 	if !e.Failed && minGain*float64(e.Work) <= float64(t.bestWork) {
-		t.best, t.bestWork = e.Used, e.Work
+		t.best, t.bestWork = e.Used.WithBudget(0), e.Work
 	}
 	t.attempts++
 	switch {
 	case t.attempts < maxAttempts && e.Found != nil:
-		t.current = e.Used.With(e.Found)
+		t.current = e.Used.With(e.Found).WithBudget(e.Used.Budget)
 	case t.attempts < maxAttempts && e.Failed: // The error may have another cause, so the plan runs again.
 	default:
 		t.current, t.settled = t.best, true
