@@ -84,6 +84,7 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		"SELECT m.name FROM many m WHERE (m.at, m.k) IN (SELECT unnest('{1,2}'::int[]), unnest(ARRAY[1, 2]))",
 		"SELECT * FROM many a LEFT JOIN many b ON b.at = a.id WHERE NOT b.id > 5",
 		"SELECT a.name, b.name FROM many a LEFT JOIN many b ON b.at = a.id ORDER BY a.at, b.k LIMIT 5",
+		"SELECT a.name, b.id FROM many a LEFT JOIN few b ON b.id = a.id WHERE b.id IS NULL ORDER BY a.at LIMIT 5",
 		"SELECT n FROM counted ORDER BY at LIMIT 3",
 		"SELECT sum(n) FILTER (WHERE at = 2), max(CASE WHEN at = 3 THEN n END) FROM counted WHERE id < 200",
 		"SELECT CASE WHEN at = 3 THEN (SELECT n) END FROM counted WHERE id < 200",

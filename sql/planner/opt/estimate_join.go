@@ -101,7 +101,7 @@ func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []pla
 	case plan.Semi:
 		return l * o.semiJoinSelectivity(left, right, on)
 	case plan.Anti:
-		return l * math.Max(0.01, 1-o.semiJoinSelectivity(left, right, on))
+		return l * math.Max(minUnmatchedShare, 1-o.semiJoinSelectivity(left, right, on))
 	}
 	rows := l * r * o.selectivity(on)
 	switch kind {
@@ -114,6 +114,23 @@ func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []pla
 	}
 	return rows
 }
+
+// selectivityAfter estimates the selectivity of the conditions on the result of a join. After a left join, IS NULL of a
+// right column also accepts the rows without a match.
+func (o *optimizer) selectivityAfter(p *joinPair) float64 {
+	tests, others := plan.Partition(p.after, func(c plan.Scalar) bool {
+		test, ok := c.(*plan.IsNull)
+		return ok && !test.Negated && p.kind == plan.Left && plan.ColumnsOf(c).SubsetOf(p.right.columns())
+	})
+	if len(tests) == 0 {
+		return o.selectivity(others)
+	}
+	matched := o.semiJoinSelectivity(p.left, p.right, p.on)
+	return o.selectivity(others) * math.Max(minUnmatchedShare, 1-matched*(1-o.selectivity(tests)))
+}
+
+// minUnmatchedShare is the least share of rows that are expected to lack a match, if a query asks for those.
+const minUnmatchedShare = 0.01
 
 // semiJoinSelectivity estimates the fraction of left rows that have a match on the right.
 func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar) float64 {

@@ -69,21 +69,21 @@ type joinCondition struct {
 }
 
 // relationsIn counts the relations in a join tree. It stops descending once the count reaches limit.
-func relationsIn(n plan.Node, limit int) int {
+func (o *optimizer) relationsIn(n plan.Node, limit int) int {
 	switch x := n.(type) {
 	case *plan.Join:
 		if !x.Lateral && limit > 0 {
-			l := relationsIn(x.Left, limit-1)
-			return l + relationsIn(x.Right, limit-l)
+			l := o.relationsIn(x.Left, limit-1)
+			return l + o.relationsIn(x.Right, limit-l)
 		}
 	case *plan.Filter:
-		if filtersOuterJoin(x) {
-			return relationsIn(x.Input, limit)
+		if o.filtersOuterJoin(x) {
+			return o.relationsIn(x.Input, limit)
 		}
 	case *plan.JoinGroup:
 		total := 0
 		for _, in := range x.Members {
-			total += relationsIn(in, limit-total)
+			total += o.relationsIn(in, limit-total)
 		}
 		return total
 	}
@@ -94,7 +94,7 @@ func relationsIn(n plan.Node, limit int) int {
 // of relations that it may add. A subtree with too many relations becomes a single relation, whose join order is
 // planned separately. isKept is set if a condition on n could also be checked on the result of the whole graph.
 func (g *joinGraph) add(o *optimizer, n plan.Node, room int, isKept bool) relationSet {
-	fits := relationsIn(n, room+1) <= room
+	fits := o.relationsIn(n, room+1) <= room
 	switch x := n.(type) {
 	case *plan.Join:
 		if x.Lateral || (!fits && len(g.relations) > 0) {
@@ -105,7 +105,7 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int, isKept bool) relati
 		switch {
 		case fits:
 			left, right = g.add(o, x.Left, room, keepsLeft), g.add(o, x.Right, room, keepsRight)
-		case relationsIn(x.Left, room) > relationsIn(x.Right, room):
+		case o.relationsIn(x.Left, room) > o.relationsIn(x.Right, room):
 			left = g.addRelation(o, x.Left)
 			right = g.add(o, x.Right, room-1, keepsRight)
 		default:
@@ -122,7 +122,7 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int, isKept bool) relati
 			return g.addInner(o, x, fits, room, isKept)
 		}
 	case *plan.Filter:
-		if fits && isKept && filtersOuterJoin(x) && o.Apply(plan.PushConditions) {
+		if fits && isKept && o.filtersOuterJoin(x) {
 			set := g.add(o, x.Input, room, true)
 			for _, c := range x.Conditions {
 				g.addFilter(c, set)
@@ -134,11 +134,11 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int, isKept bool) relati
 }
 
 // filtersOuterJoin reports whether the input of x is an outer join, and its conditions may move among other joins.
-func filtersOuterJoin(x *plan.Filter) bool {
+func (o *optimizer) filtersOuterJoin(x *plan.Filter) bool {
 	j, ok := x.Input.(*plan.Join)
-	return ok && j.Kind == plan.Left && !j.Lateral && !slices.ContainsFunc(x.Conditions, func(c plan.Scalar) bool {
-		return plan.HasSubquery(c) || plan.IsVolatile(c) || isRowSecurityCheck(c)
-	})
+	mustStay := func(c plan.Scalar) bool { return plan.HasSubquery(c) || plan.IsVolatile(c) || isRowSecurityCheck(c) }
+	return ok && j.Kind == plan.Left && !j.Lateral && !slices.ContainsFunc(x.Conditions, mustStay) &&
+		o.Apply(plan.PushConditions)
 }
 
 // addFilter adds a condition on the join of a set. It must wait for each outer join that can make its columns NULL.

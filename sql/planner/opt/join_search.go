@@ -106,7 +106,7 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 
 // rowsOf estimates the rows of a set of relations from one way to join them.
 func (g *joinGraph) rowsOf(o *optimizer, p *joinPair, set relationSet) float64 {
-	rows := o.joinRows(p.kind, o.counted(p.left), o.counted(p.right), p.on) * o.selectivity(p.after)
+	rows := o.joinRows(p.kind, o.counted(p.left), o.counted(p.right), p.on) * o.selectivityAfter(p)
 	return g.correctRows(o, set, o.withFoundRows(rows, p.left, p.right))
 }
 

@@ -67,6 +67,11 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		if !x.Lateral {
 			return o.joinedGroup(n)
 		}
+	case *plan.Filter:
+		if o.filtersOuterJoin(x) && o.relationsIn(x, maxRelations+1) <= maxRelations {
+			o.locateJoinHints(n)
+			return o.joinedGroup(n)
+		}
 	case *plan.Scan:
 		o.noteExpressions(x)
 		return &group{node: n, rows: -1}
