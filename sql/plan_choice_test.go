@@ -283,7 +283,11 @@ func TestAttemptsAreBounded(t *testing.T) {
 		INSERT INTO purchase SELECT i, i % 2 * (i % 199) FROM generate_series(1, 5000) i;
 		INSERT INTO item SELECT id, n, tenant FROM purchase, generate_series(1, 2) n WHERE id <= 3000; ANALYZE`)
 	const query = "SELECT id FROM purchase p WHERE EXISTS (SELECT FROM item WHERE purchase = p.id AND tenant = p.tenant)"
-	for _, query := range []string{query + " ORDER BY id DESC LIMIT 2", query + " AND id > 3000 LIMIT 1"} {
+	for _, rest := range []string{
+		"ORDER BY id DESC LIMIT 2", "AND id > 3000 LIMIT 1", "ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED",
+		"AND random() < 2 ORDER BY id DESC LIMIT 2",
+	} {
+		query := query + " " + rest
 		var reads []int
 		for range 6 {
 			reads = append(reads, entriesRead(t, c, func() { sqltest.Rows(t, c, query) }))

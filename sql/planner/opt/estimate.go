@@ -389,6 +389,9 @@ func (o *optimizer) columnSelectivity(r *restriction) float64 {
 		return known.NullShare
 	case r.null:
 		return nullSelectivity
+	case known != nil && len(r.equal) == 1 && o.tableColumn(r.equal[0]) != 0:
+		// The common values of a column tend to be those that the outer rows of a join look up most often.
+		return math.Max(known.EqualUnknown(), o.pairSelectivity(r.column, o.tableColumn(r.equal[0])))
 	case known != nil:
 		operands := r.operands()
 		return r.share(known, func(i int) (types.Datum, bool) {

@@ -69,7 +69,14 @@ func (o *optimizer) tablesOf(p [2]plan.ColumnID) [2]catalog.ID {
 func (o *optimizer) pairSelectivity(a, b plan.ColumnID) float64 {
 	ka, kb := o.columnStatistics(a, equateValues), o.columnStatistics(b, equateValues)
 	if ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
-		return statistics.EqualPairs(ka, kb)
+		pair := [2]*statistics.Column{ka, kb}
+		if _, isKnown := o.equalPairs[pair]; !isKnown {
+			if o.equalPairs == nil {
+				o.equalPairs = map[[2]*statistics.Column]float64{}
+			}
+			o.equalPairs[pair] = statistics.EqualPairs(ka, kb)
+		}
+		return o.equalPairs[pair]
 	}
 	return 1 / math.Max(defaultDistinct, math.Max(o.distinctOf(a), o.distinctOf(b)))
 }

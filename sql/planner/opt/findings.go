@@ -17,6 +17,10 @@ import (
 // rows, a plan that stops early would have been cheaper than it seemed.
 const minMisestimatedPairs, misestimatedFactor, missedLimitFactor = 1000, 4, 10
 
+// maxCorrectionRisk is how many times as much as the best plan for all rows a corrected plan may cost if it fails to
+// stop early. The estimates have been wrong once, and locks or subplans rule out a fallback.
+const maxCorrectionRisk = 16
+
 // MayBeMisestimated reports whether FindingsOf is worth calling for an execution with the given exec.Query.Work.
 func MayBeMisestimated(work int64) bool { return work >= minMisestimatedPairs }
 

@@ -131,8 +131,9 @@ type optimizer struct {
 	// expressionOrders holds the order of each projection that addExpressionOrders has planned. It may refer to the
 	// projection's items as well as to the columns of its input.
 	expressionOrders map[*plan.Project][]plan.OrderKey
-	// sampled caches the results of sampledSelectivity.
-	sampled map[plan.Scalar]float64
+	// sampled caches the results of sampledSelectivity, and equalPairs those of statistics.EqualPairs.
+	sampled    map[plan.Scalar]float64
+	equalPairs map[[2]*statistics.Column]float64
 	// hints is nil if the statement has none. shapes caches the results of shapeOf.
 	hints  *hinting
 	shapes map[plan.Node]*shape
