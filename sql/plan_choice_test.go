@@ -286,6 +286,7 @@ func TestAttemptsAreBounded(t *testing.T) {
 	for _, rest := range []string{
 		"ORDER BY id DESC LIMIT 2", "AND id > 3000 LIMIT 1", "ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED",
 		"AND random() < 2 ORDER BY id DESC LIMIT 2",
+		"AND id + 0 = id AND EXISTS (SELECT FROM item WHERE n + 0 = p.id - 2998) ORDER BY id LIMIT 1 FOR UPDATE",
 	} {
 		query := query + " " + rest
 		var reads []int

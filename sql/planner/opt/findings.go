@@ -17,10 +17,6 @@ import (
 // rows, a plan that stops early would have been cheaper than it seemed.
 const minMisestimatedPairs, misestimatedFactor, missedLimitFactor = 1000, 4, 10
 
-// maxCorrectionRisk is how many times as much as the best plan for all rows a corrected plan may cost if it fails to
-// stop early. The estimates have been wrong once, and locks or subplans rule out a fallback.
-const maxCorrectionRisk = 16
-
 // MayBeMisestimated reports whether FindingsOf is worth calling for an execution with the given exec.Query.Work.
 func MayBeMisestimated(work int64) bool { return work >= minMisestimatedPairs }
 
@@ -54,14 +50,9 @@ func subqueryCost(n plan.Node, observed map[plan.Node]plan.Observed) (cost float
 	for _, in := range n.Inputs() {
 		rows = max(rows, in.Estimated().Rows)
 	}
-	plan.VisitNodeScalars(n, func(s plan.Scalar) {
-		plan.AnyScalar(s, func(s plan.Scalar) bool {
-			if q, ok := s.(*plan.Subquery); ok {
-				e, need := q.Query.Estimated(), needOf(q, q.Query.Estimated().Rows)
-				cost += min(float64(observed[q.Query].Loops), max(1, rows)) * need.costOf(e.Startup, e.Cost)
-			}
-			return false
-		})
+	visitSubqueries(n, func(q *plan.Subquery) {
+		e, need := q.Query.Estimated(), needOf(q, q.Query.Estimated().Rows)
+		cost += min(float64(observed[q.Query].Loops), max(1, rows)) * need.costOf(e.Startup, e.Cost)
 	})
 	return cost
 }
@@ -94,7 +85,7 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 		fetching, isFetched := fetched[n.Node]
 		key := accessKeyOf(n.Node)
 		if key.Table != 0 && (n.Work+fetching)*misestimatedFactor >= work {
-			f.Costs[key] += float64(n.Work + fetching)
+			f.Costs[key] += float64(n.Work+fetching) / float64(max(1, n.Loops))
 			blame(key.Table, n.Pairs)
 		}
 		if isFetched || !yieldsRelations(n.Node) || n.Loops != 1 || n.Rows < int64(n.Node.Estimated().Rows) {
@@ -160,7 +151,7 @@ func accessKeyOf(n plan.Node) plan.AccessKey {
 
 // withFoundRows raises the estimated rows of a scan, or of a join of the given parts, to those that it has yielded.
 func (o *optimizer) withFoundRows(rows float64, parts ...plan.Node) float64 {
-	if o.options.Findings == nil {
+	if o.options.Findings == nil || o.replanning > 0 { // The latter has conditions that the execution did not.
 		return rows
 	}
 	var set plan.RelationSet

@@ -46,30 +46,13 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 	return costed(h, limit.Rows, limit.Cost, limit.Cost)
 }
 
-// onTrial returns the corrected plan for a normalized tree. If the findings have a budget, the original plan becomes its
-// fallback, because nothing has shown yet that the other estimates are any better.
-func (o *optimizer) onTrial(tree, corrected plan.Node) plan.Node {
-	f := o.options.Findings
-	if f == nil || f.Budget == 0 || !isRepeatable(corrected) {
-		return corrected
-	}
-	o.options.Findings = nil
-	g := o.groupOf(tree)
-	original := o.best(g, allRowsAnyOrder)
-	o.options.Findings = f
-	if !o.Apply(plan.HedgeLimit) {
-		return corrected
-	}
-	h, e := newHedge(g, corrected, original, float64(f.Budget)), corrected.Estimated()
-	h.Trial = true
-	return costed(h, e.Rows, e.Startup, e.Cost)
-}
-
 // newHedge combines two plans of a group. Either may lack a column that only a condition uses, because the predicate of
 // a partial index can make that condition unnecessary.
-func newHedge(g *group, input, fallback plan.Node, budget float64) *plan.Hedge {
+func newHedge(g plan.Node, input, fallback plan.Node, budget float64) *plan.Hedge {
 	first, second := plan.ColumnSetOf(input.Output()...), plan.ColumnSetOf(fallback.Output()...)
-	columns := slices.DeleteFunc(g.Output(), func(id plan.ColumnID) bool { return !first.Has(id) || !second.Has(id) })
+	columns := slices.DeleteFunc(plan.UniqueIDs(slices.Clone(g.Output())), func(id plan.ColumnID) bool {
+		return !first.Has(id) || !second.Has(id)
+	})
 	return &plan.Hedge{Input: input, Fallback: fallback, Budget: budget, Columns: columns}
 }
 

@@ -131,10 +131,6 @@ func (o *optimizer) best(g *group, r required) plan.Node {
 	}
 	o.Charge(plan.NodeBytes / 4)
 	c := candidates{o: o, required: r}
-	if o.options.Findings != nil && r.fraction < 1 {
-		c.add(o.best(g, required{order: r.order, fraction: 1}))
-		c.mostCost = maxCorrectionRisk * c.plan.Estimated().Cost
-	}
 	if g.node == nil {
 		o.addJoins(&c, g)
 		c.lastResort(func(c *candidates) { o.addHintedJoins(c, g) })
@@ -157,8 +153,6 @@ type candidates struct {
 	// violations is the result of optimizer.violations for plan. forced is set within lastResort.
 	violations int
 	forced     bool
-	// mostCost limits the cost of a candidate for all of its rows, unless it is 0.
-	mostCost float64
 	// after are conditions that add puts on top of each candidate.
 	after []plan.Scalar
 }
@@ -200,8 +194,7 @@ func (c *candidates) add(n plan.Node) {
 	}
 	e := n.Estimated()
 	cost, violations := c.costOf(e.Startup, e.Cost), c.o.violations(n)
-	isBetter := cost < c.cost && (c.mostCost == 0 || e.Cost <= c.mostCost)
-	if c.plan == nil || violations < c.violations || (violations == c.violations && isBetter) {
+	if c.plan == nil || violations < c.violations || (violations == c.violations && cost < c.cost) {
 		c.plan, c.cost, c.violations = n, cost, violations
 	}
 }

@@ -72,7 +72,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	if err := foldErrorIn(root, foldErrors); err != nil {
 		return err
 	}
-	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
+	logical.Plan.Root = o.searchSafely(root)
 	o.verify("search", logical.Plan.Root)
 	o.describePlan(logical.Plan)
 	logical.Plan.Root = o.onTrial(root, logical.Plan.Root)

@@ -33,7 +33,7 @@ type AccessKey struct {
 type Findings struct {
 	// Rows has the number of rows that a scan or a join has yielded at least.
 	Rows map[RelationSet]float64
-	// Costs has the cost of the accesses that made up most of an execution's reads.
+	// Costs has the cost of one run of each access that made up much of an execution's reads.
 	Costs map[AccessKey]float64
 	// Budget is the work after which a corrected plan that is on trial gives way to the original, or 0.
 	Budget int64
