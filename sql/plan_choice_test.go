@@ -282,7 +282,8 @@ func TestAttemptsAreBounded(t *testing.T) {
 		CREATE TABLE item (purchase int, n int, tenant int, PRIMARY KEY (purchase, n)); CREATE INDEX ON item (tenant);
 		INSERT INTO purchase SELECT i, i % 2 * (i % 199) FROM generate_series(1, 5000) i;
 		INSERT INTO item SELECT id, n, tenant FROM purchase, generate_series(1, 2) n WHERE id <= 3000; ANALYZE`)
-	const query = "SELECT id FROM purchase p WHERE EXISTS (SELECT FROM item WHERE purchase = p.id AND tenant = p.tenant)"
+	const query = `SELECT id FROM purchase p
+		WHERE EXISTS (SELECT FROM item WHERE purchase = p.id AND tenant = p.tenant)`
 	for _, rest := range []string{
 		"ORDER BY id DESC LIMIT 2", "AND id > 3000 LIMIT 1", "ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED",
 		"AND random() < 2 ORDER BY id DESC LIMIT 2",
@@ -296,6 +297,21 @@ func TestAttemptsAreBounded(t *testing.T) {
 		if slices.Max(reads) > 100_000 {
 			t.Errorf("the executions of %s read %v entries", query, reads)
 		}
+	}
+}
+
+// A statement with effects has no fallback, but a plan without loops is safe to try.
+func TestMisestimatedWriteIsReplaced(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, outdated)
+	var reads []int
+	for range 3 {
+		reads = append(reads, entriesRead(t, c, func() {
+			sqltest.Run(t, c, "UPDATE item SET note = 'x' WHERE kind = 5 AND owner = 1")
+		}))
+	}
+	if reads[0] < 3000 || reads[2] > 100 {
+		t.Errorf("the executions read %v entries", reads)
 	}
 }
 

@@ -44,6 +44,7 @@
 //	join_graph.go            the join hypergraph and the valid reorderings
 //	join_search.go           exhaustive and greedy join enumeration; see also join_beam.go
 //	hedge.go                 a fallback for a plan that bets on an early LIMIT
+//	trial.go                 the limits on the risk of a corrected plan
 //	join_methods.go          hash, merge and nested-loop joins; see also join_lookup.go and join_semi_reduction.go
 //	ordering.go              the sort orders that plans provide
 //	locking.go               where row locks are acquired

@@ -1,10 +1,14 @@
 package opt
 
-import "github.com/cairndb/cairn/sql/planner/plan"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+)
 
 // Findings correct only the estimates that an execution has tested. A corrected plan may rest on others that are as
 // wrong, and be thousands of times slower than the original. If it can be abandoned, it therefore runs with a budget.
-// Otherwise it must not contain any new loop, because only loops make work grow faster than the tables.
+// Otherwise it must not contain any loop, because only loops make work grow faster than the tables.
 
 // search returns the cheapest plan for a normalized tree, given some findings and further disabled methods.
 func (o *optimizer) search(tree plan.Node, f *plan.Findings, disabled plan.Methods) plan.Node {
@@ -22,15 +26,13 @@ func (o *optimizer) searchSafely(tree plan.Node) plan.Node {
 	if f == nil || isRepeatable(corrected) {
 		return corrected
 	}
-	original, known := o.search(tree, nil, 0), loopSet{}
-	known.add(original, false)
-	if known.includes(corrected) {
-		return corrected
+	if hasLoop(corrected, false) {
+		corrected = o.search(tree, f, plan.NestedLoops)
 	}
-	if corrected = o.search(tree, f, plan.NestedLoops); known.includes(corrected) {
-		return corrected
+	if hasLoop(corrected, false) {
+		return o.search(tree, nil, 0)
 	}
-	return original
+	return corrected
 }
 
 // onTrial returns a result of searchSafely, with the original plan as its fallback if the findings have a budget.
@@ -44,51 +46,28 @@ func (o *optimizer) onTrial(tree, corrected plan.Node) plan.Node {
 	return costed(h, e.Rows, e.Startup, e.Cost)
 }
 
-// loopSet has the accesses that may read many entries for each of many rows. A join that compares all pairs counts as
-// one without a table.
-type loopSet map[plan.AccessKey]bool
-
-// includes reports whether a plan has no other loops.
-func (s loopSet) includes(n plan.Node) bool {
-	own := loopSet{}
-	own.add(n, false)
-	for key := range own {
-		if !s[key] {
-			return false
-		}
-	}
-	return true
-}
-
-// add adds the loops of a physical tree. isRepeated says that the whole tree runs many times.
-func (s loopSet) add(n plan.Node, isRepeated bool) {
-	repeatsSecond := false
+// hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows.
+// isRepeated says that the whole tree runs many times.
+func hasLoop(n plan.Node, isRepeated bool) (found bool) {
+	inputs := n.Inputs()
 	switch x := n.(type) {
 	case *plan.Scan:
-		if isRepeated && !readsUniqueKey(x) {
-			s[accessKeyOf(x)] = true
-		}
-	case *plan.Append:
-		if isRepeated {
-			s[plan.AccessKey{Table: x.Table.ID}] = true
-		}
-		return
+		found = isRepeated && !readsUniqueKey(x)
+	case *plan.Append, *plan.CTEScan, *plan.VirtualScan:
+		found, inputs = isRepeated, nil
 	case *plan.LookupJoin:
-		if !x.Unique {
-			s[plan.AccessKey{Table: x.Table.ID, Index: x.Index.ID}] = true
-		}
+		found = !x.Unique
 	case *plan.Join:
-		repeatsSecond = x.Lateral && !x.BindsValues()
-		if x.Method == plan.NestedLoop && !x.Lateral && !x.SingleRight {
-			s[plan.AccessKey{Outer: relationsOf(x)}] = true
+		if x.Lateral {
+			found, inputs = hasLoop(x.Right, isRepeated || !x.BindsValues()), inputs[:1]
+		} else {
+			found = x.Method == plan.NestedLoop && !x.SingleRight
 		}
 	case *plan.RecursiveUnion:
-		repeatsSecond = true
+		found, inputs = hasLoop(x.Step, true), inputs[:1]
 	}
-	for i, in := range n.Inputs() {
-		s.add(in, isRepeated || (repeatsSecond && i == 1))
-	}
-	visitSubqueries(n, func(q *plan.Subquery) { s.add(q.Query, isRepeated || len(q.Outer) > 0) })
+	visitSubqueries(n, func(q *plan.Subquery) { found = found || hasLoop(q.Query, isRepeated || len(q.Outer) > 0) })
+	return found || slices.ContainsFunc(inputs, func(in plan.Node) bool { return hasLoop(in, isRepeated) })
 }
 
 func readsUniqueKey(n *plan.Scan) bool {
