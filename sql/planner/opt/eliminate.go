@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // canEliminateLeftJoin reports whether a left join can be eliminated, because each left row has at most one match and
@@ -72,6 +71,4 @@ func (o *optimizer) constantColumns(n plan.Node) (set plan.ColumnSet) {
 	return set
 }
 
-func firstRowOf(n plan.Node) *plan.Limit {
-	return &plan.Limit{Input: n, Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
-}
+func firstRowOf(n plan.Node) *plan.Limit { return &plan.Limit{Input: n, Count: bigint(1)} }

@@ -99,7 +99,7 @@ func (o *optimizer) readingCTE(sub *plan.Subquery, table *plan.CTE) *plan.Subque
 		c.Comparison = plan.Substitute(sub.Comparison, values)
 	}
 	if o.IsUnique(sub.Query, plan.ColumnSet{}) { // joinValue needs to see that there is at most one row.
-		c.Query = &plan.Limit{Input: scan, Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
+		c.Query = firstRowOf(scan)
 	}
 	return &c
 }
