@@ -56,6 +56,8 @@ type builder struct {
 	member *writeMember
 	// hedged is set while the first input of a plan.Hedge is built.
 	hedged *hedge
+	// part is the outcome of a correction under which the node that is built yields the result.
+	part plan.Outcome
 }
 
 // use locates a column that a correlated subquery or the right side of a lateral join refers to. If the input schema s
@@ -113,7 +115,7 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 			m.inputs = append(m.inputs, built)
 		}
 	}
-	m.gather = b.gatherFor(m, before)
+	m.gather, m.part = b.gatherFor(m, before), b.part
 	b.columns += len(s)
 	m.meteredColumns = max(0, min(len(s), b.columns-freeColumns))
 	b.stats[n] = m
@@ -204,7 +206,7 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 // (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
 // large. It lets other nodes produce the rows instead (gather). And it counts rows, and time for EXPLAIN ANALYZE.
 type measured struct {
-	ended bool // the last call of Next has found no more rows
+	part plan.Outcome // see builder.part
 	plan.ActualStats
 	rt        *runtime
 	node      plan.Node
@@ -256,7 +258,6 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if b != nil {
 		m.Rows += int64(b.Length)
 	}
-	m.ended = b == nil && err == nil
 	if m.rt.interrupted.Load() {
 		return nil, cmp.Or(ctx.Err(), context.Canceled)
 	}

@@ -227,8 +227,9 @@ type runtime struct {
 	skipDomainChecks bool
 	// interrupted is set once a cancellation has made a comparison or a hash arbitrary. See compare.
 	interrupted atomic.Bool
-	// work is Query.Work.
-	work atomic.Int64
+	// work is Query.Work, and correction is Query.Outcome.
+	work       atomic.Int64
+	correction plan.Outcome
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.
 	expected int
 

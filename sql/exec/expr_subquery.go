@@ -201,7 +201,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		q.leftRows = append(q.leftRows, v)
 	}
 	if (q.hashed || q.rows != nil) && !q.ready {
-		if q.failure == nil {
+		if !isRowError(q.failure) {
 			q.failure = q.fillSet()
 		}
 		if q.failure != nil {

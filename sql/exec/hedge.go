@@ -13,9 +13,13 @@ import (
 // hedge executes plan.Hedge. It holds back the rows of its first input until that has ended or has yielded a full
 // batch, or the required number of rows if there is one.
 type hedge struct {
+	rt       *runtime
 	node     *plan.Hedge
 	inputs   [2]Operator
 	required scalar // may be nil
+	// enclosing is the hedge whose first input contains this one, or nil. part is builder.part for the node.
+	enclosing *hedge
+	part      plan.Outcome
 	// positions has the positions of the output's columns in each input.
 	positions [2][]int
 	current   int // the input that is open
@@ -30,16 +34,30 @@ type hedge struct {
 // errOverBudget makes a hedge abandon its first input.
 var errOverBudget = errors.New("the plan has read more than its budget")
 
-// lookupPairs is the cost of a lookup, in pairs that a scan reads.
-const lookupPairs = 10
+// lookupPairs is the cost of a lookup, in pairs that a scan reads. One such pair costs as much as rowsPerPair rows that
+// come from the scan cache, or candidates of a join.
+const lookupPairs, rowsPerPair = 10, 8
+
+// outcomes has the outcome of a correction if the first or the second input of a hedge yields the result.
+var outcomes = [...][2]plan.Outcome{
+	plan.NoCorrection:    {plan.Completed, plan.Completed},
+	plan.CorrectionFirst: {plan.Completed, plan.Abandoned},
+	plan.OriginalFirst:   {plan.Unneeded, plan.Completed},
+}
 
 func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
-	out, enclosing := b.schemaOf(n.Columns), b.hedged
-	h := &hedge{node: n, held: newRowStore(b.rt, out.types()), stored: vector.Batch{Columns: newVectors(out.types())}}
+	out := b.schemaOf(n.Columns)
+	h := &hedge{
+		rt: b.rt, node: n, enclosing: b.hedged, part: b.part,
+		held: newRowStore(b.rt, out.types()), stored: vector.Batch{Columns: newVectors(out.types())},
+	}
 	b.hedged = h
 	for i, input := range n.Inputs() {
+		if h.part == plan.Completed {
+			b.part = outcomes[n.Role][i]
+		}
 		op, s, err := b.buildFor(nil, rowGoal{}, input)
-		b.hedged = enclosing
+		b.hedged, b.part = h.enclosing, h.part
 		if err != nil {
 			return nil, nil, err
 		}
@@ -55,25 +73,45 @@ func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
 	return h, out, err
 }
 
-// spend counts a read by the first input, with its share of Query.Work. h may be nil.
+// spend counts work of the first input, which has read so many pairs for it. h may be nil.
 func (h *hedge) spend(pairs, work int64) {
-	switch {
-	case h == nil:
-	case h.node.Trial:
-		h.budget.Add(-work)
-	default: // The budget is an estimate, which does not count on the scan cache.
-		h.budget.Add(-max(pairs, work))
+	for ; h != nil; h = h.enclosing {
+		if h.node.Role == plan.NoCorrection { // The budget is an estimate, which does not count on the scan cache.
+			h.budget.Add(-max(pairs, work))
+		} else {
+			h.budget.Add(-work)
+		}
 	}
 }
 
-// isOverBudget reports whether the first input must not send further requests. h may be nil.
-func (h *hedge) isOverBudget() bool { return h != nil && h.budget.Load() < 0 }
+// isOverBudget reports whether the first input must stop working. h may be nil.
+func (h *hedge) isOverBudget() bool {
+	return h != nil && (h.budget.Load() < 0 || h.enclosing.isOverBudget())
+}
+
+// abandons reports whether an error of the first input leads to the fallback. A statement that has worked must not fail
+// because a trial evaluates an expression for other rows.
+func (h *hedge) abandons(err error) bool {
+	return errors.Is(err, errOverBudget) || (h.node.Role == plan.CorrectionFirst && isRowError(err))
+}
+
+// use opens one of the inputs.
+func (h *hedge) use(ctx context.Context, input int) error {
+	h.held.reset()
+	h.current, h.emitted, h.decided, h.ended = input, 0, input == 1, false
+	if h.node.Role != plan.NoCorrection && h.part == plan.Completed {
+		h.rt.correction = outcomes[h.node.Role][input]
+	}
+	return h.inputs[input].Open(ctx)
+}
 
 func (h *hedge) Open(ctx context.Context) error {
-	h.held.reset()
-	h.current, h.emitted, h.decided, h.ended = 0, 0, false, false
 	h.budget.Store(int64(min(h.node.Budget, math.MaxInt64/2)))
-	return h.inputs[0].Open(ctx)
+	err := h.use(ctx, 0)
+	if h.abandons(err) {
+		return h.fallBack(ctx)
+	}
+	return err
 }
 
 // read returns the next batch of the current input.
@@ -96,15 +134,16 @@ func (h *hedge) decide(ctx context.Context) error {
 	}
 	for room := true; room && !h.ended; {
 		b, err := h.read(ctx)
-		if errors.Is(err, errOverBudget) {
+		if h.abandons(err) {
 			return h.fallBack(ctx)
-		}
-		if err != nil {
-			return err
 		}
 		if b != nil {
 			h.held.appendBatch(b)
-			room = h.held.length < vector.Size && h.held.uncharged < guaranteedBytes
+			room, err = h.held.fits()
+			room = room && h.held.length < vector.Size
+		}
+		if err != nil {
+			return err
 		}
 	}
 	h.budget.Store(math.MaxInt64)
@@ -131,12 +170,10 @@ func (h *hedge) decideByCount(ctx context.Context) error {
 
 // fallBack discards the rows of the first input, and opens the second.
 func (h *hedge) fallBack(ctx context.Context) error {
-	h.held.reset()
 	if err := h.inputs[0].Close(); err != nil {
 		return err
 	}
-	h.current, h.ended = 1, false
-	return h.inputs[1].Open(ctx)
+	return h.use(ctx, 1)
 }
 
 func (h *hedge) Next(ctx context.Context) (*vector.Batch, error) {

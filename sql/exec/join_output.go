@@ -37,6 +37,8 @@ type joinOutput struct {
 	// most also limits capacity. Under a goal it starts small, and doubles with each flush.
 	goal rowGoal
 	most int
+	// hedged is the hedge whose budget the candidates count against, or nil.
+	hedged *hedge
 	// source holds the left rows of all slots, and store their right rows. If store is nil, the caller that adds a
 	// candidate sets the right columns itself.
 	source *vector.Batch
@@ -71,7 +73,7 @@ func (b *builder) joinOutput(kind plan.JoinKind, left, right schema, on []plan.S
 	}
 	p := &joinOutput{
 		kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()),
-		compared: make([]bool, len(both)), goal: b.goal,
+		compared: make([]bool, len(both)), goal: b.goal, hedged: b.hedged,
 	}
 	p.pace = b.paceSince(before)
 	for _, condition := range on {
@@ -246,6 +248,13 @@ func (p *joinOutput) flushBefore(failure error) (*vector.Batch, error) {
 func (p *joinOutput) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil
+	}
+	if work := int64(p.n / rowsPerPair); work > 0 {
+		if p.hedged.isOverBudget() {
+			return nil, errOverBudget
+		}
+		p.pace.rt.work.Add(work)
+		p.hedged.spend(0, work)
 	}
 	prepareVectors(p.left, p.n)
 	if p.store != nil {

@@ -112,6 +112,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	}
 	rt.execution++
 	rt.work.Store(0)
+	rt.correction = plan.Completed
 	rt.interrupted.Store(false)
 	rt.outerVersion++
 	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil
@@ -377,17 +378,25 @@ func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
 // Failed reports whether the execution has ended in an error.
 func (q *Query) Failed() bool { return q.failed }
 
-// Work returns the cost of the execution's reads so far, in the optimizer's unit, which is one row of a scan. It omits
-// the stages of a distributed query.
+// Outcome says what has become of a corrected plan.
+func (q *Query) Outcome() plan.Outcome { return q.prepared.rt.correction }
+
+// Work returns the cost of the execution's reads and joins so far, in the optimizer's unit, which is one row of a scan.
+// It omits the stages of a distributed query.
 func (q *Query) Work() int64 { return q.prepared.rt.work.Load() }
 
-// Observed returns what the nodes that have run have done so far, in no particular order. The query must be open.
+// Observed returns what the nodes that have run have done so far, in no particular order. Those of a corrected
+// plan come without its fallback and its lead, unless the latter has made it unneeded. The query must be open.
 func (q *Query) Observed() (list []plan.Observed) {
+	part := plan.Completed
+	if q.Outcome() == plan.Unneeded {
+		part = plan.Unneeded
+	}
 	for n, m := range q.prepared.stats {
-		if m.execution != q.prepared.rt.execution {
+		if m.execution != q.prepared.rt.execution || m.part != part {
 			continue
 		}
-		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops, Ended: m.ended}
+		one := plan.Observed{Node: n, Rows: m.Rows, Loops: m.Loops}
 		if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok {
 			reads := r.reads()
 			one.Pairs, one.Work = reads.Pairs, max(reads.Work, reads.Pairs) // Estimates do not count on the scan cache.

@@ -490,8 +490,7 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached counts entries as read.
 func (f *fetcher) countCached(r segmentRange) {
-	const speedup = 8 // They are already decoded.
-	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/speedup)
+	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/rowsPerPair)
 	if f.rt.env.Statistics {
 		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}

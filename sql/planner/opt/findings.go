@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // This file turns an execution into plan.Findings, and applies those to the next search. The idea is that of DB2's LEO
@@ -17,9 +18,6 @@ import (
 // rows, a plan that stops early would have been cheaper than it seemed.
 const minMisestimatedPairs, misestimatedFactor, missedLimitFactor = 1000, 4, 10
 
-// MayBeMisestimated reports whether FindingsOf is worth calling for an execution with the given exec.Query.Work.
-func MayBeMisestimated(work int64) bool { return work >= minMisestimatedPairs }
-
 // isMisestimated reports whether an execution went far worse than estimated.
 func isMisestimated(p *plan.Plan, nodes []plan.Observed, work int64) bool {
 	observed := make(map[plan.Node]plan.Observed, len(nodes))
@@ -30,7 +28,7 @@ func isMisestimated(p *plan.Plan, nodes []plan.Observed, work int64) bool {
 	for _, n := range nodes {
 		switch x := n.Node.(type) {
 		case *plan.Hedge:
-			if !x.Trial { // Using the fallback is a part of the plan.
+			if x.Role == plan.NoCorrection { // Using the fallback is a part of the plan.
 				expected += x.Budget + x.Fallback.Estimated().Cost
 			}
 		case *plan.Sort:
@@ -57,10 +55,15 @@ func subqueryCost(n plan.Node, observed map[plan.Node]plan.Observed) (cost float
 	return cost
 }
 
-// FindingsOf explains an execution of p that was misestimated. unexpected has, for each table involved, the smallest
-// number of its rows that could account for a finding. Both are nil if the execution went well, or if the nodes of the
-// plan are not to blame, as when a foreign key has done the reading.
-func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpected map[catalog.ID]int64) {
+// FindingsOf explains an execution of p that was misestimated. used are the findings from which p was made. unexpected
+// has, for each table involved, the smallest number of its rows that could account for a finding. Both results are nil
+// if the execution went well, or if the nodes of the plan are not to blame, as when a foreign key has done the reading.
+func FindingsOf(
+	p *plan.Plan, used *plan.Findings, nodes []plan.Observed,
+) (_ *plan.Findings, unexpected map[catalog.ID]int64) {
+	if used != nil && (used.Guess || used.EarlyMatches) { // Its estimates were not meant to be right.
+		return nil, nil
+	}
 	var total, work int64
 	for _, n := range nodes {
 		total, work = total+n.Pairs, work+n.Work
@@ -101,13 +104,56 @@ func FindingsOf(p *plan.Plan, nodes []plan.Observed) (_ *plan.Findings, unexpect
 	return f, unexpected
 }
 
-// Contradict reports whether an execution has shown a scan or a join to have far fewer rows than earlier findings say.
-// f may be nil.
-func Contradict(nodes []plan.Observed, f *plan.Findings) bool {
-	return f != nil && slices.ContainsFunc(nodes, func(n plan.Observed) bool {
-		isComplete := n.Ended && n.Loops == 1 && yieldsRelations(n.Node)
-		return isComplete && float64(n.Rows+1)*misestimatedFactor < f.Rows[relationsOf(n.Node)]
-	})
+// Findings cannot show that a plan which the optimizer has rejected would have been much better than estimated. Guesses
+// name the two common reasons for that: matches come early in some order, or few rows of a table take part in a join.
+
+const (
+	// earlyMatchFactor is how many times sooner than estimated a LIMIT ends under Findings.EarlyMatches.
+	earlyMatchFactor = 1000
+	// A scan is worth avoiding if its joins yield less than one in wasteFactor of its rows. Its cost is then multiplied
+	// by avoidFactor.
+	wasteFactor, avoidFactor = 40, 100
+)
+
+// GuessesAbout returns suppositions under which another plan would do far less work than an execution of p, which has
+// yielded so many rows.
+func GuessesAbout(p *plan.Plan, nodes []plan.Observed, rows int64) (guesses []*plan.Findings) {
+	if rows >= vector.Size { // A Hedge could not hold back the result.
+		return nil
+	}
+	var largest, joined plan.Observed // the scan with the most work, and the topmost join above it
+	var limits []*plan.Limit
+	for _, n := range nodes {
+		if n.Work > largest.Work {
+			largest = n
+		}
+		if x, ok := n.Node.(*plan.Limit); ok && x.Count != nil {
+			limits = append(limits, x)
+		}
+	}
+	if largest.Node == nil || !isRepeatable(p.Root) {
+		return nil
+	}
+	own := relationsOf(largest.Node)
+	if slices.ContainsFunc(limits, func(x *plan.Limit) bool { return relationsOf(x)&own != 0 }) {
+		guesses = append(guesses, &plan.Findings{EarlyMatches: true, Guess: true})
+	}
+	widest := own
+	for _, n := range nodes {
+		if set := relationsOf(n.Node); yieldsRelations(n.Node) && set&own == own && set >= widest {
+			widest, joined = set, n
+		}
+	}
+	if key := accessKeyOf(largest.Node); key.Whole && joined.Rows*wasteFactor < largest.Pairs {
+		costs := map[plan.AccessKey]float64{{Table: key.Table, Whole: true}: avoidFactor * float64(largest.Pairs)}
+		guesses = append(guesses, &plan.Findings{Costs: costs, Guess: true})
+	}
+	return guesses
+}
+
+// expectsEarlyMatches reports whether the search is under Findings.EarlyMatches.
+func (o *optimizer) expectsEarlyMatches() bool {
+	return o.options.Findings != nil && o.options.Findings.EarlyMatches
 }
 
 // yieldsRelations reports whether the rows of a physical node are those of a scan or a join in the memo.
@@ -171,7 +217,11 @@ func (o *optimizer) withFoundCost(n plan.Node) plan.Node {
 	if fetch, ok := n.(*plan.IndexJoin); ok {
 		access = fetch.Input
 	}
-	cost, estimate := o.options.Findings.Costs[accessKeyOf(access)], n.Estimated()
+	key, estimate := accessKeyOf(access), n.Estimated()
+	cost := o.options.Findings.Costs[key]
+	if key.Whole {
+		cost += o.options.Findings.Costs[plan.AccessKey{Table: key.Table, Whole: true}]
+	}
 	estimate.Startup, estimate.Cost = estimate.Startup+cost, estimate.Cost+cost
 	return n
 }

@@ -76,13 +76,14 @@ func isRepeatable(n plan.Node) bool {
 			return false
 		}
 	case *plan.Limit, *plan.Project, *plan.Filter, *plan.Sort, *plan.Join, *plan.LookupJoin, *plan.DistinctRows,
-		*plan.Aggregate, *plan.Values, *plan.Window, *plan.SetOperation, *plan.Hedge:
+		*plan.Aggregate, *plan.Values, *plan.Window, *plan.SetOperation, *plan.Hedge, *plan.Fetch:
 	default:
 		return false
 	}
 	pure := true
 	plan.VisitNodeScalars(n, func(s plan.Scalar) {
-		pure = pure && !plan.HasSubquery(s) && !plan.IsVolatile(s) && !callsRoutine(s)
+		pure = pure && !plan.IsVolatile(s) && !callsRoutine(s)
 	})
+	visitSubqueries(n, func(q *plan.Subquery) { pure = pure && isRepeatable(q.Query) })
 	return pure && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
 }

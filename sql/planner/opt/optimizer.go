@@ -72,11 +72,11 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	if err := foldErrorIn(root, foldErrors); err != nil {
 		return err
 	}
-	logical.Plan.Root = o.searchSafely(root)
-	o.verify("search", logical.Plan.Root)
+	whole, main := o.searchCorrected(root, options.Findings)
+	o.verify("search", whole)
+	logical.Plan.Root = main
 	o.describePlan(logical.Plan)
-	logical.Plan.Root = o.onTrial(root, logical.Plan.Root)
-	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(logical.Plan.Root))
+	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(whole))
 	o.verify("postpone", logical.Plan.Root)
 	o.finishAssumptions()
 	return nil

@@ -460,6 +460,9 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 		rows := o.rowsOf(g.inputs[0])
 		need.fraction = fractionOf(o.limitOf(x, rows), rows)
 	}
+	if x.Count != nil && o.expectsEarlyMatches() {
+		need.fraction /= earlyMatchFactor
+	}
 	in := o.bestForLimit(x, g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)
 	known = known && !x.WithTies && o.Apply(plan.PushLimit)
@@ -479,7 +482,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 		costed(&c, o.rowsOf(g), e.Startup, max(e.Startup, need.costOf(e.Startup, e.Cost)-o.skippedCost(x, in)))
 		return &c
 	}
-	if need.fraction == 1 {
+	if need.fraction == 1 || o.expectsEarlyMatches() {
 		return limitOver(in)
 	}
 	return o.joinNearestFirst(g, o.hedged(g, limitOver(in), limitOver), limitOver)

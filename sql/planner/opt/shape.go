@@ -229,7 +229,7 @@ func (o *optimizer) describe(n plan.Node, d *description) {
 }
 
 func (o *optimizer) describeSubqueries(n plan.Node, d *description) {
-	if len(o.planned) == 0 {
+	if o.planned == nil {
 		return
 	}
 	if d.subqueries == nil {

@@ -14,36 +14,76 @@ import (
 func (o *optimizer) search(tree plan.Node, f *plan.Findings, disabled plan.Methods) plan.Node {
 	options := o.options
 	defer func() { o.options = options }()
+	if f.IsEmpty() {
+		f = nil
+	}
 	o.options.Findings, o.options.Disabled = f, options.Disabled|disabled
 	clear(o.planned)
 	return o.best(o.groupOf(tree), allRowsAnyOrder)
 }
 
-// searchSafely returns the plan for a normalized tree. It is the original if each correction would be too risky.
-func (o *optimizer) searchSafely(tree plan.Node) plan.Node {
-	f := o.options.Findings
-	corrected := o.search(tree, f, 0)
-	if f == nil || isRepeatable(corrected) {
-		return corrected
+// searchCorrected returns the plan for a normalized tree and some findings, which may be nil. main is the part of it
+// that is expected to yield the result.
+func (o *optimizer) searchCorrected(tree plan.Node, f *plan.Findings) (whole, main plan.Node) {
+	main = o.search(tree, f, 0)
+	switch {
+	case f == nil:
+		return main, main
+	case isRepeatable(main) && o.Apply(plan.HedgeLimit):
+		whole, main = o.withFallback(tree, main, f)
+		return o.withLead(tree, whole, f), main
+	case f.Guess || f.Lead > 0:
+		return o.searchCorrected(tree, f.Fallback)
 	}
-	if hasLoop(corrected, false) {
-		corrected = o.search(tree, f, plan.NestedLoops)
+	if hasLoop(main, false) {
+		main = o.search(tree, f, plan.NestedLoops)
 	}
-	if hasLoop(corrected, false) {
-		return o.search(tree, nil, 0)
+	if hasLoop(main, false) {
+		return o.searchCorrected(tree, f.Fallback)
 	}
-	return corrected
+	return main, main
 }
 
-// onTrial returns a result of searchSafely, with the original plan as its fallback if the findings have a budget.
-func (o *optimizer) onTrial(tree, corrected plan.Node) plan.Node {
-	f := o.options.Findings
-	if f == nil || f.Budget == 0 || !isRepeatable(corrected) || !o.Apply(plan.HedgeLimit) {
+// withFallback implements Findings.Budget. Its results are those of searchCorrected.
+func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (whole, main plan.Node) {
+	if f.Budget == 0 {
+		return corrected, corrected
+	}
+	fallback, main := o.searchCorrected(tree, f.Fallback)
+	if fallback == main && o.outlineOf(fallback) == o.outlineOf(corrected) {
+		return fallback, main
+	}
+	if !f.Guess {
+		main = corrected
+	}
+	h, e := newHedge(tree, corrected, fallback, float64(f.Budget)), corrected.Estimated()
+	h.Role = plan.CorrectionFirst
+	return costed(h, e.Rows, e.Startup, e.Cost), main
+}
+
+// withLead implements Findings.Lead. The original plan may also do as much as it can without being misestimated.
+func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.Node {
+	if f.Lead == 0 {
 		return corrected
 	}
-	h, e := newHedge(tree, corrected, o.search(tree, nil, 0), float64(f.Budget)), corrected.Estimated()
-	h.Trial = true
+	original := o.search(tree, nil, 0)
+	if !isRepeatable(original) || o.outlineOf(original) == o.outlineOf(corrected) {
+		return original
+	}
+	h := newHedge(tree, original, corrected, max(float64(f.Lead), misestimatedFactor*original.Estimated().Cost))
+	h.Role = plan.OriginalFirst
+	e := corrected.Estimated()
 	return costed(h, e.Rows, e.Startup, e.Cost)
+}
+
+// outlineOf returns the outline of a physical tree, or of the first plan that it runs.
+func (o *optimizer) outlineOf(n plan.Node) string {
+	for h, ok := n.(*plan.Hedge); ok && h.Role != plan.NoCorrection; h, ok = n.(*plan.Hedge) {
+		n = h.Input
+	}
+	var d description
+	o.describe(n, &d)
+	return o.outline(&d)
 }
 
 // hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows.
@@ -53,8 +93,11 @@ func hasLoop(n plan.Node, isRepeated bool) (found bool) {
 	switch x := n.(type) {
 	case *plan.Scan:
 		found = isRepeated && !readsUniqueKey(x)
-	case *plan.Append, *plan.CTEScan, *plan.VirtualScan:
+	case *plan.Append:
 		found, inputs = isRepeated, nil
+	case *plan.Values, *plan.WorkScan:
+	case *plan.BidirectionalSearch:
+		found = true
 	case *plan.LookupJoin:
 		found = !x.Unique
 	case *plan.Join:
@@ -65,6 +108,8 @@ func hasLoop(n plan.Node, isRepeated bool) (found bool) {
 		}
 	case *plan.RecursiveUnion:
 		found, inputs = hasLoop(x.Step, true), inputs[:1]
+	default: // Any other source may yield many rows.
+		found = isRepeated && len(inputs) == 0
 	}
 	visitSubqueries(n, func(q *plan.Subquery) { found = found || hasLoop(q.Query, isRepeated || len(q.Outer) > 0) })
 	return found || slices.ContainsFunc(inputs, func(in plan.Node) bool { return hasLoop(in, isRepeated) })

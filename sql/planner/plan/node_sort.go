@@ -92,9 +92,20 @@ type Hedge struct {
 	Columns         []ColumnID // those that both plans yield
 	// Required, an int8, is nil or the number of rows that Input must yield. With fewer, Fallback runs instead.
 	Required Scalar
-	// Trial is set if Input is a corrected plan and Fallback the original. Budget is then a measured amount of work.
-	Trial bool
+	Role     HedgeRole
 }
+
+// HedgeRole says which input of a Hedge is a corrected plan. If either is, Budget is a measured amount of work.
+type HedgeRole uint8
+
+const (
+	// NoCorrection is the role of a Hedge within a plan.
+	NoCorrection HedgeRole = iota
+	// CorrectionFirst implements Findings.Budget.
+	CorrectionFirst
+	// OriginalFirst implements Findings.Lead.
+	OriginalFirst
+)
 
 // Output returns Columns.
 func (n *Hedge) Output() []ColumnID { return n.Columns }

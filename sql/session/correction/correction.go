@@ -1,12 +1,12 @@
-// Package correction decides when a statement whose plan reads far more than estimated tries another plan, and which
-// one it keeps. It does no I/O, and knows plans only by the findings from which they were made.
+// Package correction decides when a statement whose plan reads too much tries another plan, and which one it keeps. It
+// does no I/O, and knows plans only by the findings from which they were made.
 //
-//	misestimated execution ─→ findings ─→ corrected plan ─→ further findings, at most maxAttempts times
-//	                                            └─→ the plan that has read least stays
+//	misestimated execution ─→ findings ─→ corrected plan ─→ further findings, at most maxCorrections times
+//	repeated expensive one ─→ guesses ──→ guessed plan ───→ the plan that has done least work stays
 //
-// A plan may be bad for only a few values of the parameters, and its replacement far worse for the others. So a
-// correction first applies only to the values that have shown the need for it. One that applies to all values stays
-// under observation, and is withdrawn for good at the first sign that it harms some of them.
+// Plans are compared only for equal values of the parameters, because a plan may be bad for a few values and its
+// replacement far worse for the others. Other values get a correction only after the original plan has failed them too,
+// unless it is cheap and the original has failed most values.
 package correction
 
 import (
@@ -17,21 +17,25 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
+// ExpensiveWork is the work from which another plan could be worth the planning.
+const ExpensiveWork = 1000
+
 const (
-	// maxAttempts is the number of corrected plans that one trial runs.
-	maxAttempts = 3
-	// minGain is how many times less a plan must read to replace the best one so far.
-	minGain = 1.5
-	// budgetFactor is how many times the work of the original plan an attempt may do before it gives up.
+	// maxCorrections is the number of corrected plans that one trial runs, and maxGuesses that of guessed plans in all
+	// trials together.
+	maxCorrections, maxGuesses = 3, 16
+	// minGain is how many times less work a plan must do to replace the best one so far. A guess is abandoned unless it
+	// does guessGain times less.
+	minGain, guessGain = 1.5, 4
+	// budgetFactor is how many times the work of the original plan a correction for all values may do.
 	budgetFactor = 2
+	// leadShare is the part of the work of such a correction that the original plan may do before it.
+	leadShare = 0.25
 	// maxTrials is the number of sets of values whose trials are remembered.
 	maxTrials = 8
-	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them, and for
-	// minBadRatio times as many executions as went well.
+	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them. It runs
+	// first if those are minBadRatio times as many as the executions that went well.
 	minBadValues, minBadRatio = 3, 3
-	// An execution of a correction for all values is expensive if it reads expensiveWork. Whenever such executions
-	// have read probeFactor times as much as the original plan did, that runs once more for comparison.
-	expensiveWork, probeFactor = 1000, 16
 )
 
 // Corrector holds the trials for one plan of one statement. It is safe for concurrent use.
@@ -39,136 +43,187 @@ type Corrector struct {
 	mu sync.Mutex // guards the fields below
 	// good counts the executions of the original plan that went as estimated, and bad the trials that others began.
 	good, bad int
-	// trials are those for particular values, latest first. general is that for all other values, or nil.
-	trials  []*trial
-	general *trial
-	// originalWork is what the execution that began general has read. spent is what the expensive executions of
-	// general have read since the original plan last ran.
-	originalWork, spent int64
-	// generalCost is the Cost of that execution.
-	generalCost float64
-	// doubted is set once an unfounded execution of general has made the original plan run again.
-	doubted bool
+	// guesses counts the guessed plans that have run.
+	guesses int
+	// trials are those for particular values, latest first.
+	trials []*trial
+	// general is the correction for all other values, or nil. revisions counts the times that it has gone wrong.
+	general   *plan.Findings
+	revisions int
 }
 
 // New returns the Corrector for a plan that has so far gone as estimated in good executions.
 func New(good int) *Corrector { return &Corrector{good: good} }
 
-// trial is a search for a better plan. Nil findings stand for the original plan.
+// trial is a search for the best plan for some values. Nil findings stand for the original plan.
 type trial struct {
 	values uint64
-	// current runs next. best has read least, namely bestWork.
+	// current runs next. best has done least work, namely bestWork.
 	current, best *plan.Findings
 	bestWork      int64
-	attempts      int
-	settled       bool
+	// known has the findings of all executions, and is nil if none was misestimated.
+	known *plan.Findings
+	// waiting are the plans that have yet to run, and guesses the suppositions that have yet to be added to known.
+	waiting, guesses []*plan.Findings
+	corrections      int
+	settled          bool
 }
 
 // Execution describes an execution that has ended.
 type Execution struct {
 	// Values is a hash of the statement's constants and parameters.
 	Values uint64
-	// Cost is the estimate of its plan.
-	Cost float64
-	// Used is what Findings returned for it. Found is nil unless it was misestimated.
-	Used, Found *plan.Findings
-	// Unfounded is set if it has had far fewer rows than Used says.
-	Unfounded bool
-	// Work is the cost of its reads, in rows of a scan. Failed is set if it ended in an error, such as a timeout, and
-	// might otherwise have read any amount.
+	// Used is what Findings returned for it, and Outcome what became of that plan.
+	Used    *plan.Findings
+	Outcome plan.Outcome
+	// Found is nil unless the plan was misestimated. Guesses are suppositions that could lead to a better one.
+	Found   *plan.Findings
+	Guesses []*plan.Findings
+	// Work is its cost, in rows of a scan. Failed is set if it ended in an error, such as a timeout, and might
+	// otherwise have done any amount.
 	Work   int64
 	Failed bool
 }
 
-// Findings returns those with which to plan an execution, or nil if it uses the original plan. cost is the estimate of
-// that plan for the values. A correction for all values applies only if it was found for a similar estimate.
-func (c *Corrector) Findings(values uint64, cost float64) *plan.Findings {
+// Findings returns those with which to plan an execution, or nil if it uses the original plan.
+func (c *Corrector) Findings(values uint64) *plan.Findings {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if t := c.ownTrial(values); t != nil {
+	if t := c.trialOf(values); t != nil {
 		return t.current
 	}
-	if c.general != nil && c.spent < probeFactor*c.originalWork && plan.SimilarRows(cost, c.generalCost) {
-		return c.general.current
-	}
-	return nil
+	return c.general
 }
 
-func (c *Corrector) ownTrial(values uint64) *trial {
+func (c *Corrector) trialOf(values uint64) *trial {
 	if i := slices.IndexFunc(c.trials, func(t *trial) bool { return t.values == values }); i >= 0 {
 		return c.trials[i]
 	}
 	return nil
 }
 
-// Report records an execution of the original plan or of a corrected one.
+// ReportCheap records an execution of the original plan that was neither expensive nor misestimated.
+func (c *Corrector) ReportCheap() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.good++
+}
+
+// Report records any other execution. Sessions run side by side, so its plan may no longer be the current one.
 func (c *Corrector) Report(e Execution) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	own := c.ownTrial(e.Values)
-	switch {
-	case e.Used != nil && own != nil:
-		own.judge(e)
-	case e.Used != nil && c.general != nil:
+	switch t := c.trialOf(e.Values); {
+	case t != nil && !t.settled && e.Used == t.current:
+		c.judge(t, e)
+	case t == nil && e.Used == nil:
+		c.judgeOriginal(e)
+	case t == nil && e.Used == c.general && (e.Work >= ExpensiveWork || e.Found != nil):
 		c.judgeGeneral(e)
-	case e.Used != nil || own != nil:
-	case e.Found != nil:
-		c.begin(e)
-	case !e.Failed:
-		c.good++
-		c.withdrawGeneral()
 	}
 }
 
-// judgeGeneral records an execution of a correction for all values.
-func (c *Corrector) judgeGeneral(e Execution) {
-	t := c.general
-	if e.Work >= expensiveWork {
-		c.spent += e.Work
-	}
-	if e.Work >= expensiveWork && e.Unfounded && !c.doubted {
-		c.spent, c.doubted = probeFactor*c.originalWork, true
-	}
-	isHarmful := e.Work >= expensiveWork && (e.Found != nil || e.Work > c.originalWork)
-	if t.settled && e.Used == t.current && isHarmful {
-		c.withdrawGeneral()
-	}
-	t.judge(e)
-}
-
-// withdrawGeneral ends the correction for all values, if there is one.
-func (c *Corrector) withdrawGeneral() {
-	if c.general != nil {
-		c.general.current, c.general.settled = nil, true
-	}
-}
-
-// begin starts a trial after a misestimated execution of the original plan.
-func (c *Corrector) begin(e Execution) {
-	t := trial{values: e.Values, current: e.Found.WithBudget(budgetFactor * e.Work), bestWork: e.Work}
+// begin adds a trial for the values of an execution. It displaces one that was not misestimated, if there is one.
+func (c *Corrector) begin(e Execution) *trial {
+	t := &trial{values: e.Values, best: e.Used, bestWork: e.Work, guesses: e.Guesses}
 	if e.Failed {
-		t.current, t.bestWork = e.Found, math.MaxInt64
+		t.bestWork = math.MaxInt64
 	}
-	c.trials = slices.Insert(c.trials[:min(len(c.trials), maxTrials-1)], 0, &t)
-	c.bad, c.spent = c.bad+1, 0
-	if c.general == nil && c.bad >= minBadValues && c.bad >= minBadRatio*c.good {
-		c.general, c.originalWork, c.generalCost = new(t), e.Work, e.Cost
+	if len(c.trials) == maxTrials {
+		oldest := maxTrials - 1
+		for i, other := range c.trials {
+			if other.known == nil && other.best == nil {
+				oldest = i
+			}
+		}
+		c.trials = slices.Delete(c.trials, oldest, oldest+1)
 	}
+	c.trials = slices.Insert(c.trials, 0, t)
+	return t
 }
 
-// judge records an execution of a corrected plan. Sessions run side by side, so it may be that of an earlier attempt.
-func (t *trial) judge(e Execution) {
-	if t.settled || e.Used != t.current {
+// judgeOriginal records an execution of the original plan for values that have no trial.
+func (c *Corrector) judgeOriginal(e Execution) {
+	if e.Found == nil {
+		c.good++
+		if len(e.Guesses) > 0 && !e.Failed && c.guesses < maxGuesses {
+			c.begin(e) // The plan runs once more, so that it has the same benefit from caches as its rivals.
+		}
 		return
 	}
-	if !e.Failed && minGain*float64(e.Work) <= float64(t.bestWork) {
-		t.best, t.bestWork = e.Used.WithBudget(0), e.Work
+	c.advance(c.begin(e), e)
+	if c.bad++; c.bad != minBadValues {
+		return
 	}
-	t.attempts++
+	c.general = e.Found
+	if !e.Failed {
+		c.general = e.Found.Within(budgetFactor*e.Work, nil)
+	}
+	if c.bad < minBadRatio*c.good {
+		c.general = c.general.After(ExpensiveWork)
+	}
+}
+
+// judgeGeneral records an expensive execution with the correction for all values.
+func (c *Corrector) judgeGeneral(e Execution) {
+	if e.Outcome == plan.Unneeded {
+		c.judgeOriginal(Execution{Values: e.Values, Guesses: e.Guesses, Work: e.Work, Failed: e.Failed})
+		return
+	}
+	t := c.begin(e)
+	t.known, t.waiting = c.general.With(nil), []*plan.Findings{{}}
+	if e.Outcome == plan.Completed && e.Used.Lead > 0 {
+		t.waiting = append(t.waiting, t.known)
+	}
+	c.advance(t, e)
+
+	lead := max(ExpensiveWork, int64(leadShare*float64(e.Work)))
+	switch hasFailed := e.Found != nil || e.Outcome == plan.Abandoned; {
+	case hasFailed && c.revisions == maxCorrections:
+		c.general = nil
+	case hasFailed:
+		c.revisions++
+		c.general = t.known.Within(c.general.Budget, nil).After(max(c.general.Lead, ExpensiveWork))
+	case lead > 2*c.general.Lead:
+		c.general = c.general.After(lead)
+	}
+}
+
+// judge records the execution of a trial's current plan.
+func (c *Corrector) judge(t *trial, e Execution) {
+	hasCompleted := e.Outcome == plan.Completed && !e.Failed
 	switch {
-	case t.attempts < maxAttempts && e.Found != nil:
-		t.current = e.Used.With(e.Found).WithBudget(e.Used.Budget)
-	case t.attempts < maxAttempts && e.Failed: // The error may have another cause, so the plan runs again.
+	case e.Used == t.best && hasCompleted:
+		t.bestWork = min(t.bestWork, e.Work)
+	case e.Used == t.best:
+	case hasCompleted && e.Used.Guess && guessGain*e.Work <= t.bestWork:
+		// Nothing says that the guess stays true, so it keeps its fallback.
+		t.best, t.bestWork = e.Used.Within(t.bestWork, t.best), e.Work
+		t.best.Guess = false
+	case hasCompleted && !e.Used.Guess && minGain*float64(e.Work) <= float64(t.bestWork):
+		t.best, t.bestWork, t.guesses = e.Used.With(nil), e.Work, e.Guesses
+	case e.Failed && !e.Used.Guess && e.Found == nil && t.corrections < maxCorrections:
+		t.corrections++ // The error may have another cause, so the plan runs again.
+		return
+	}
+	c.advance(t, e)
+}
+
+// advance chooses the plan that follows an execution in a trial.
+func (c *Corrector) advance(t *trial, e Execution) {
+	if e.Found != nil && t.corrections < maxCorrections {
+		t.corrections++
+		t.known = t.known.With(e.Found)
+		t.waiting = append(t.waiting, t.known)
+	}
+	switch {
+	case len(t.waiting) > 0 && t.bestWork == math.MaxInt64:
+		t.current, t.waiting = t.waiting[0].With(nil), t.waiting[1:]
+	case len(t.waiting) > 0:
+		t.current, t.waiting = t.waiting[0].Within(t.bestWork, t.best), t.waiting[1:]
+	case len(t.guesses) > 0 && c.guesses < maxGuesses && t.bestWork >= ExpensiveWork && t.bestWork < math.MaxInt64:
+		c.guesses++
+		t.current, t.guesses = t.known.With(t.guesses[0]).Within(t.bestWork/guessGain, t.best), t.guesses[1:]
 	default:
 		t.current, t.settled = t.best, true
 	}

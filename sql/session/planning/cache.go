@@ -27,7 +27,7 @@ type Cache struct {
 	plans       cache.Cache[planKey, *Cached]
 	custom      cache.Cache[*Cached, *customPlans] // by generic plan
 	expressions cache.Cache[string, parser.Expression]
-	// correctors has an entry for each plan that has been misestimated. correctorsCreated counts them.
+	// correctors has an entry for each plan that has been misestimated or expensive. correctorsCreated counts them.
 	correctors        cache.Cache[correctorKey, *corrector]
 	correctorsCreated atomic.Uint64
 }
@@ -69,8 +69,11 @@ type Cached struct {
 	// last search for it.
 	corrector      atomic.Pointer[corrector]
 	correctorsSeen atomic.Uint64
-	// goodRuns counts the executions that went as estimated.
-	goodRuns atomic.Int32
+	// queryID identifies the statement, once a search for the corrector has needed that.
+	queryID atomic.Int64
+	// goodRuns counts the executions that went as estimated. suspected is set once another has asked for statistics.
+	goodRuns  atomic.Int32
+	suspected atomic.Bool
 	// statisticsEpoch is the latest Manager.StatisticsEpoch at which the statistics of tables were known to be
 	// unchanged.
 	statisticsEpoch atomic.Uint64

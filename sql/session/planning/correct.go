@@ -39,8 +39,11 @@ const (
 )
 
 func keyOfCorrector(c *Cached, source *Source) correctorKey {
-	n := source.Normalize(0)
-	return correctorKey{names: c.Names, query: n.ID(), plan: c.Plan.PlanID}
+	if c.queryID.Load() == 0 {
+		n := source.Normalize(0)
+		c.queryID.Store(n.ID())
+	}
+	return correctorKey{names: c.Names, query: c.queryID.Load(), plan: c.Plan.PlanID}
 }
 
 // correctorOf returns the corrector of an uncorrected plan, or nil. A plan looks for one only if the node has created
@@ -68,7 +71,7 @@ func (pl *Planner) findingsFor(c *Cached, source *Source, values []types.Datum) 
 	if owner == nil || (c.Plan.Hints != nil && c.Plan.Hints.Pin != 0) {
 		return nil, nil
 	}
-	return owner, owner.Findings(pl.hashValues(c.Plan, source, values), c.Plan.Root.Estimated().Cost)
+	return owner, owner.Findings(pl.hashValues(c.Plan, source, values))
 }
 
 // hashValues returns a hash of the constants and the parameters of a statement.
@@ -96,31 +99,39 @@ func (pl *Planner) hashValues(p *plan.Plan, source *Source, values []types.Datum
 var valueSeed = maphash.MakeSeed()
 
 // Review learns from an execution of c, before q is closed. If that has read far more than estimated, Review returns
-// true, asks for new statistics, and lets later executions try another plan.
+// true, asks for new statistics, and lets later executions try another plan. They may also do so if it was expensive.
 func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *exec.Query) (misestimated bool) {
-	owner, work := c.corrector.Load(), q.Work()
-	var found *plan.Findings
+	owner := c.corrector.Load()
+	e := correction.Execution{Used: c.findings, Outcome: q.Outcome(), Work: q.Work(), Failed: q.Failed()}
 	var unexpected map[catalog.ID]int64
-	isUnfounded := false
-	if opt.MayBeMisestimated(work) && source.Statement.Text != "" {
+	isExpensive := e.Work >= correction.ExpensiveWork
+	if isExpensive && source.Statement.Text != "" {
 		nodes := q.Observed()
-		found, unexpected = opt.FindingsOf(c.Plan, nodes)
-		isUnfounded = opt.Contradict(nodes, c.findings)
+		if e.Outcome != plan.Unneeded {
+			e.Found, unexpected = opt.FindingsOf(c.Plan, c.findings, nodes)
+		}
+		if root := q.Actual(c.Plan.Root); root != nil {
+			e.Guesses = opt.GuessesAbout(c.Plan, nodes, root.Rows)
+		}
 	}
-	if found == nil && c.goodRuns.Load() < maxGoodRuns {
+	if e.Found == nil && c.goodRuns.Load() < maxGoodRuns {
 		c.goodRuns.Add(1)
 	}
-	if owner == nil && found != nil {
+	if owner == nil && (e.Found != nil || len(e.Guesses) > 0) {
 		owner = pl.addCorrector(c, source)
+	}
+	if e.Found != nil && e.Used == nil && !c.suspected.Swap(true) {
 		pl.Vacuum.Suspect(unexpected)
 	}
-	if owner != nil {
-		owner.Report(correction.Execution{
-			Values: pl.hashValues(c.Plan, source, values), Used: c.findings, Found: found, Work: work,
-			Cost: c.Plan.Root.Estimated().Cost, Failed: q.Failed(), Unfounded: isUnfounded,
-		})
+	switch {
+	case owner == nil:
+	case isExpensive || e.Used != nil:
+		e.Values = pl.hashValues(c.Plan, source, values)
+		owner.Report(e)
+	case !e.Failed:
+		owner.ReportCheap()
 	}
-	return found != nil
+	return e.Found != nil
 }
 
 // addCorrector returns the corrector of an uncorrected plan, which it creates unless another session has just done so.

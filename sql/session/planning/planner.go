@@ -196,7 +196,7 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	c.lockedRelations, c.Uses, c.Call, c.footprint = r.lockedRelations, uses, call, footprint
 	c.statisticsEpoch.Store(analyzed)
 	c.findings = request.Findings
-	if c.findings != nil && call == nil && !planMembers {
+	if !c.findings.IsEmpty() && !c.findings.Guess && call == nil && !planMembers {
 		if c.Advice, err = pl.advise(ctx, n, request, built); err != nil {
 			return nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cairndb/cairn/test/cluster"
@@ -20,7 +21,7 @@ import (
 
 var (
 	wanted = flag.Int("queries", 0, "check the ratios of this many queries; by default, run a few on small tables")
-	only   = flag.Int("query", 0, "run only the query with this number in the first round, and show its plans")
+	only   = flag.String("only", "", "run only these queries, such as 7/12,7/30,8/5 for seed/query, and show plans")
 	shown  = flag.Int("shown", 20, "the number of bad queries to show")
 	script = flag.String("script", "", "write Cairn's statements to this file, for psql")
 	folder = flag.String("publish", "", "write plans.md and plans.svg to this folder instead of checking the ratios")
@@ -61,17 +62,16 @@ func TestPlans(t *testing.T) {
 		c.script = file
 	}
 	switch {
-	case *only > 0:
-		c.round(seed, fullRows, *only, *only)
-		t.Log(c.measured)
+	case *only != "":
+		c.runListed(*only)
 		return
 	case *wanted == 0:
-		c.round(seed, briefRows, 1, briefQueries)
+		c.round(seed, briefRows, upTo(briefQueries))
 		c.checkGenerator()
 		return
 	}
 	for ; len(c.measured) < *wanted; seed++ {
-		c.round(seed, fullRows, 1, fullQueries)
+		c.round(seed, fullRows, upTo(fullQueries))
 		t.Logf("seed %d: %d queries so far, %d with a ratio over %d", seed, len(c.measured),
 			c.measured.above(badRatio, (*measurement).ratio), badRatio)
 	}
@@ -89,15 +89,41 @@ func TestPlans(t *testing.T) {
 	}
 }
 
-// round measures the queries with the numbers from first to last on a new database.
-func (c *comparison) round(seed uint64, rows, first, last int) {
+func upTo(last int) (numbers []int) {
+	for i := range last {
+		numbers = append(numbers, i+1)
+	}
+	return numbers
+}
+
+// runListed shows the queries that the flag -only lists.
+func (c *comparison) runListed(list string) {
+	numbers := map[uint64][]int{}
+	for item := range strings.SplitSeq(list, ",") {
+		var seed uint64
+		var number int
+		if _, err := fmt.Sscanf(item, "%d/%d", &seed, &number); err != nil {
+			c.t.Fatalf("%q is not a seed and the number of a query: %v", item, err)
+		}
+		numbers[seed] = append(numbers[seed], number)
+	}
+	for seed := range numbers {
+		c.round(seed, fullRows, numbers[seed])
+	}
+	for _, m := range c.measured.worstFirst() {
+		c.t.Log(m)
+	}
+}
+
+// round measures the queries with some numbers on a new database.
+func (c *comparison) round(seed uint64, rows int, numbers []int) {
 	d := newDatabase(seed, rows)
 	cairn, other := connect(c.t, c.cairnURL, true, c.script), connect(c.t, c.postgresURL, false, io.Discard)
 	for _, s := range []*server{cairn, other} {
 		defer s.conn.Close(c.t.Context())
 		s.install(d)
 	}
-	for number := first; number <= last; number++ {
+	for _, number := range numbers {
 		q := newQuery(d, seed, number)
 		m := &measurement{query: q, seed: seed, number: number, postgres: other.run(q)}
 		if len(m.postgres.results) < len(q.executions) {
@@ -114,10 +140,10 @@ func (c *comparison) round(seed uint64, rows, first, last int) {
 			}
 		}
 		m.cairn.results, m.postgres.results = nil, nil
-		if max(m.cairn.last, m.postgres.last) < leastRows && *only == 0 {
+		if max(m.cairn.last, m.postgres.last) < leastRows && *only == "" {
 			continue
 		}
-		if m.ratio() > badRatio || *only > 0 {
+		if m.ratio() > badRatio || *only != "" {
 			m.plans = fmt.Sprintf("-- Cairn:\n%s\n-- PostgreSQL:\n%s\n", cairn.explain(q), other.explain(q))
 		}
 		c.measured = append(c.measured, m)
