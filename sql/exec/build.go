@@ -224,10 +224,13 @@ type measured struct {
 	vectors        valueMemory
 	repeats        bool      // the operator can repeat one large value in many rows; see splitter
 	split          *splitter // splits the last batch, if it was oversized
+	// begun is set once Next has been called since Open. isEmpty and first are the result of that call if peek made it.
+	begun, isEmpty bool
+	first          *vector.Batch
 }
 
 func (m *measured) Open(ctx context.Context) error {
-	m.failure, m.split = nil, nil
+	m.failure, m.split, m.begun, m.isEmpty, m.first = nil, nil, false, false, nil
 	m.gather.reset()
 	if m.execution != m.rt.execution {
 		m.ActualStats, m.execution = plan.ActualStats{}, m.rt.execution
@@ -243,7 +246,21 @@ func (m *measured) Open(ctx context.Context) error {
 	return err
 }
 
+// peek reports whether the operator is known to have no rows at all. It leaves any that it reads to the consumer.
+func (m *measured) peek(ctx context.Context) (isEmpty bool, err error) {
+	if !m.begun {
+		m.first, err = m.Next(ctx)
+		m.isEmpty = m.first == nil
+	}
+	return m.isEmpty, err
+}
+
 func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
+	if b := m.first; b != nil || m.isEmpty {
+		m.first = nil
+		return b, nil
+	}
+	m.begun = true
 	if m.split != nil && m.split.whole != nil {
 		return m.nextPart(ctx)
 	}
@@ -307,7 +324,7 @@ func (m *measured) pull(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (m *measured) Close() error {
-	m.split = nil
+	m.split, m.first = nil, nil
 	if m.rt.env.Statistics && m.started {
 		m.collectDetails()
 	}

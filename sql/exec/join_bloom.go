@@ -111,13 +111,13 @@ func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 }
 
 // pushDownBloomFilters builds the Bloom filters and passes them to their scans. The join must have its whole right side
-// in memory, and must not have read from its left side yet.
+// in memory. A scan that has already begun gets none.
 func (j *hashJoin) pushDownBloomFilters() {
 	if invariants.Enabled && j.spilled {
 		invariants.Violated("a hash join builds Bloom filters from a part of its right side")
 	}
 	for _, c := range j.bloomColumns {
-		if keys := j.store.columns[c.right].ints; len(keys) <= maxBloomFilterKeys &&
+		if keys := j.store.columns[c.right].ints; len(keys) <= maxBloomFilterKeys && !c.scan.begun &&
 			j.store.account.tryGrow(2*int64(len(keys))) {
 			c.scan.bloomFilters = append(c.scan.bloomFilters, newBloomFilter(c.column, keys))
 		}

@@ -39,6 +39,7 @@ type hashJoin struct {
 	spilled      bool // the right input did not fit in memory
 	singleRight  bool // see plan.Join
 	lazy         lazyRight
+	peeked       []*measured // see inputsToPeek
 }
 
 func (b *builder) hashJoin(
@@ -66,8 +67,7 @@ func (b *builder) hashJoin(
 		j.bloomColumns = b.bloomColumns(n, j)
 		b.allowAnyOrder(n.Right)
 	}
-	// A Bloom filter must reach its scan before that begins.
-	j.lazy.peeks = mayLackLeftRows(n) && len(j.bloomColumns) == 0 && !b.volatile && !b.writes
+	j.peeked = b.inputsToPeek(n, len(j.bloomColumns) > 0)
 	return j, nil
 }
 
@@ -85,7 +85,7 @@ func (j *hashJoin) reset() {
 	j.output.reset()
 	j.clear()
 	j.peak, j.spilled = 0, false
-	j.lazy = lazyRight{enabled: j.lazy.enabled, peeks: j.lazy.peeks, growing: j.lazy.enabled}
+	j.lazy = lazyRight{enabled: j.lazy.enabled, growing: j.lazy.enabled}
 }
 
 // clear discards the right rows in memory, before the next block or partition is read.
@@ -204,15 +204,10 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 	if j.built {
 		return nil
 	}
-	if j.lazy.peeks && !j.lazy.peeked {
-		b, err := j.left.Next(ctx)
-		if err != nil {
-			return err
-		}
-		j.lazy.peeked, j.lazy.unread = true, b
-		if b == nil {
+	for _, input := range j.peeked {
+		if isEmpty, err := input.peek(ctx); isEmpty || err != nil {
 			j.built, j.drained = true, true
-			return nil
+			return err
 		}
 	}
 	if err := j.build(ctx); err != nil {

@@ -11,8 +11,6 @@ import (
 // spills as usual.
 type lazyRight struct {
 	enabled bool
-	// peeks is set if the join looks for a left row before it reads any right row, and peeked once it has done so.
-	peeks, peeked bool
 	// growing is set while the right input may have more rows. starved is set if the current left row needs them, and
 	// settled if it has found the only match that it needs.
 	growing, starved, settled bool
@@ -41,11 +39,37 @@ func mayStopEarly(n *plan.Join, goal rowGoal) bool {
 	return needsOneMatch || (goal.limit != nil && (n.Kind == plan.Inner || n.Kind == plan.Left))
 }
 
-// mayLackLeftRows reports whether a hash or nested loop join should read its first left rows before its right input,
-// which it does not need if there are none.
-func mayLackLeftRows(n *plan.Join) bool {
-	return n.Kind != plan.Right && n.Kind != plan.Full && n.Left.Estimated().Rows <= maxLazyLeftRows &&
-		n.Right.Estimated().Cost >= minLazyRightRows
+// inputsToPeek returns the operators at or below the left input of a hash or nested loop join in which it should look
+// for a row before it reads its right input. If one of them has none, the join has no result.
+func (b *builder) inputsToPeek(n *plan.Join, hasBloomFilters bool) []*measured {
+	switch {
+	case n.Kind == plan.Right || n.Kind == plan.Full || b.volatile || b.writes:
+		return nil
+	case n.Right.Estimated().Cost < minLazyRightRows:
+		return nil
+	case n.Left.Estimated().Rows <= maxLazyLeftRows && !hasBloomFilters: // Those must reach a scan before it begins.
+		return []*measured{b.stats[n.Left]}
+	}
+	return b.appendCheapInputs(nil, n.Left)
+}
+
+// appendCheapInputs appends the operators of the cheap subtrees without whose rows n has none.
+func (b *builder) appendCheapInputs(list []*measured, n plan.Node) []*measured {
+	if n.Estimated().Cost < minLazyRightRows {
+		return append(list, b.stats[n])
+	}
+	switch n := n.(type) {
+	case *plan.Project, *plan.Filter, *plan.LookupJoin, *plan.IndexJoin:
+		return b.appendCheapInputs(list, n.Inputs()[0])
+	case *plan.Join:
+		if !n.Lateral && (n.Kind == plan.Inner || n.Kind == plan.Semi) {
+			list = b.appendCheapInputs(list, n.Right)
+		}
+		if n.Kind != plan.Right && n.Kind != plan.Full {
+			return b.appendCheapInputs(list, n.Left)
+		}
+	}
+	return list
 }
 
 // wantMoreRight makes the join read more right rows, and then continue with its current left row.
