@@ -35,9 +35,10 @@ type lookupReader struct {
 	counted  bool      // each lookup counts as an index scan in the statistics views
 	// Under a goal, the rows that are looked up together and the pages of their entries start small, and then grow.
 	// inputRows is the estimate for the input, and pageRows the size of the next batch's first page.
-	goal      rowGoal
-	inputRows float64
-	pageRows  int64
+	goal          rowGoal
+	inputRows     float64
+	pageRows      int64
+	wantedAtFirst int64 // see rowGoal.after
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -90,8 +91,8 @@ func (b *builder) lookupReader(
 func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
-	l.input.most, l.pageRows = 0, lastPageRows
-	if needed := l.goal.needed(l.inputRows, false); needed > 0 {
+	l.input.most, l.pageRows, l.wantedAtFirst = 0, lastPageRows, l.goal.wanted()
+	if needed := l.goal.needed(l.inputRows); needed > 0 {
 		first := l.goal.atFirst(needed)
 		l.input.most, l.pageRows = int(max(minGoalRows, first)), max(firstPageRows, first)
 	}
@@ -168,6 +169,9 @@ func (l *lookupReader) sort() {
 
 // take returns the next input batch, and appends the spans of its rows to wanted.
 func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
+	if l.input.most > 0 && l.taken >= l.input.most {
+		l.input.most = l.goal.after(l.taken, l.wantedAtFirst)
+	}
 	for b == nil {
 		if !l.ended {
 			b, err = l.input.Next(ctx)
@@ -188,9 +192,6 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		return nil, 0, err
 	}
 	l.taken += b.Length
-	if l.input.most > 0 {
-		l.input.most = max(l.input.most, 2*l.taken)
-	}
 	if l.counted {
 		l.rt.env.countScans(l.layout.Index.OID, b.Length)
 	}

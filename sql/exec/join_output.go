@@ -93,7 +93,7 @@ func (b *builder) joinOutput(kind plan.JoinKind, left, right schema, on []plan.S
 
 func (p *joinOutput) reset() {
 	p.matched, p.most = false, vector.Size
-	if needed := p.goal.needed(0, false); needed > 0 {
+	if needed := p.goal.neededAt(1); needed > 0 {
 		p.most = int(min(max(needed, minGoalRows), vector.Size))
 	}
 	p.n = 0

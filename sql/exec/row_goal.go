@@ -34,29 +34,50 @@ func (g rowGoal) onInputs(n plan.Node) rowGoal {
 // firstPage returns the number of entries that a scan is expected to read, or 0 if that is unknown. The limit must have
 // been opened.
 func (g rowGoal) firstPage(n *plan.Scan) int64 {
-	if len(n.Filter) > 0 {
-		return g.needed(max(n.Rows, n.Cost-n.Startup), false)
+	switch {
+	case len(n.Filter) > 0:
+		return g.needed(max(n.Rows, n.Cost-n.Startup))
+	case n.Rows == g.rows: // Each entry reaches the limit.
+		return g.wanted()
 	}
-	return g.needed(n.Rows, n.Rows == g.rows)
+	return g.needed(n.Rows)
 }
 
-// needed returns how many of an estimated number of entries or rows are expected to satisfy the limit, or 0 if that is
-// unknown. isExact says that each of them reaches it.
-func (g rowGoal) needed(entries float64, isExact bool) int64 {
+// wanted returns the number of rows that the limit still skips or returns, or 0 if that is unknown.
+func (g rowGoal) wanted() int64 {
 	if g.limit == nil || g.limit.left <= 0 {
 		return 0
 	}
-	wanted := min(g.limit.skip, lastPageRows) + min(g.limit.left, lastPageRows)
-	if isExact {
-		return wanted
+	return min(g.limit.skip, lastPageRows) + min(g.limit.left, lastPageRows)
+}
+
+// needed returns how many of an estimated number of entries or rows are expected to satisfy the limit, or 0 if that is
+// unknown.
+func (g rowGoal) needed(entries float64) int64 {
+	return g.neededAt(min(max(entries/max(g.rows, 1), 1), lastPageRows))
+}
+
+// neededAt is like needed, given the number of entries or rows for each row that reaches the limit.
+func (g rowGoal) neededAt(perRow float64) int64 {
+	if g.wanted() == 0 {
+		return 0
 	}
 	// Estimates of a few rows are unreliable, and a second page costs more than a few needless rows.
-	perRow := min(max(entries/max(g.rows, 1), 1), lastPageRows)
-	return int64(math.Ceil(1.25*perRow*float64(wanted))) + 1
+	return int64(math.Ceil(1.25*perRow*float64(g.wanted()))) + 1
 }
 
 // atFirst returns how many of the needed entries or rows to read at once. Beyond a usual first page the estimate is not
 // trusted, because the matches may well come first.
 func (g rowGoal) atFirst(needed int64) int64 {
-	return min(needed, max(firstPageRows, g.needed(0, false)))
+	return min(needed, max(firstPageRows, g.neededAt(1)))
+}
+
+// after returns how many rows to process next, after some that have not satisfied the limit. wantedAtFirst is the
+// result of wanted before those. The steps always grow with the rows taken, because the matches may become rarer.
+func (g rowGoal) after(taken int, wantedAtFirst int64) int {
+	step := 2 * taken
+	if found := wantedAtFirst - g.wanted(); found > 0 {
+		step = min(step, max(int(g.neededAt(float64(taken)/float64(found))), taken/4))
+	}
+	return max(step, minGoalRows)
 }

@@ -230,7 +230,8 @@ func (f *fetcher) scanCachedInReverse() {
 	rest := c.followingEnd
 	if last := len(c.following) - 1; last >= 0 {
 		r := &c.following[last]
-		taken := segmentRange{r.Segment, max(r.first, r.end-vector.Size), r.end}
+		taken := segmentRange{r.Segment, max(r.first, r.end-int(min(f.most, vector.Size))), r.end}
+		f.most = min(4*f.most, lastPageRows)
 		f.page = taken.AppendEntries(f.page, taken.first, taken.end)
 		slices.Reverse(f.page)
 		f.countCached(taken)

@@ -28,7 +28,7 @@ func (b *builder) allowAnyOrder(n plan.Node) {
 	case *plan.Project, *plan.Filter:
 		b.allowAnyOrder(n.Inputs()[0])
 	case *plan.Join:
-		if n.Method != plan.Merge {
+		if !n.KeepsOrder() {
 			b.allowAnyOrder(n.Left)
 		}
 	}

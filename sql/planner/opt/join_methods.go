@@ -119,6 +119,10 @@ func (o *optimizer) addMergeJoins(c *candidates, g *group, p *joinPair) {
 	}
 }
 
+// unmatchedShare is the part of its inputs that a merge join is expected to read before its first match. It must pass
+// all rows of the keys that the other input lacks, and a single key can have very many. A lookup join has no such risk.
+const unmatchedShare = 0.01
+
 func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, right []plan.OrderKey) {
 	j := &plan.Join{
 		Kind: p.kind, Method: plan.Merge, On: p.rest, EqualLeft: plan.KeyColumns(left),
@@ -130,6 +134,7 @@ func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, rig
 	penalty := o.penalty(plan.MergeJoins)
 	startup := penalty + l.Startup + r.Startup
 	total := penalty + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1
+	startup += (total - startup) * unmatchedShare
 	if !c.cannotWin(startup, total) {
 		c.add(costed(j, g.rows, startup, total))
 	}

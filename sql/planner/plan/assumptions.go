@@ -33,11 +33,14 @@ type AssumedRows struct {
 }
 
 // Two numbers of rows are similar if they differ by at most similarFactor after similarSlack has been added to both.
-const similarFactor, similarSlack = 3, 8
+// Only one estimate of a plan may differ by more than closeFactor, because their errors multiply.
+const similarFactor, closeFactor, similarSlack = 3, 2, 8
 
 // SimilarRows reports whether a plan for a rows is about as good for b rows.
-func SimilarRows(a, b float64) bool {
-	return max(a, b)+similarSlack <= similarFactor*(min(a, b)+similarSlack)
+func SimilarRows(a, b float64) bool { return isWithin(similarFactor, a, b) }
+
+func isWithin(factor, a, b float64) bool {
+	return max(a, b)+similarSlack <= factor*(min(a, b)+similarSlack)
 }
 
 // Hold reports whether a plan with these assumptions is correct for the given values, and suits them.
@@ -50,8 +53,13 @@ func (a *Assumptions) Hold(c *types.Context, values []types.Datum) bool {
 			return false
 		}
 	}
+	loose := 0
 	for _, assumed := range a.Rows {
-		if !SimilarRows(assumed.Rows, assumed.Estimate(c, values)) {
+		rows := assumed.Estimate(c, values)
+		if !isWithin(closeFactor, assumed.Rows, rows) {
+			loose++
+		}
+		if loose > 1 || !SimilarRows(assumed.Rows, rows) {
 			return false
 		}
 	}
