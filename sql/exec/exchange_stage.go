@@ -65,6 +65,8 @@ type stageOperator struct {
 	NullEqual  bool            `json:"nullEqual,omitempty"`
 	NullAware  bool            `json:"nullAware,omitempty"`
 	Key        []*expression   `json:"key,omitempty"` // the values that a LookupJoin or an IndexJoin looks up
+	Low        *keyBound       `json:"low,omitempty"`
+	High       *keyBound       `json:"high,omitempty"`
 
 	Sets []setFunctionCall `json:"sets,omitempty"` // Conditions apply to their results
 
@@ -90,6 +92,30 @@ const (
 	sortOperator
 	projectSetOperator
 )
+
+// keyBound is the wire form of a plan.Bound.
+type keyBound struct {
+	Value     *expression `json:"value"`
+	Inclusive bool        `json:"inclusive,omitempty"`
+	Optional  bool        `json:"optional,omitempty"`
+}
+
+// keyBound encodes a bound, which may be nil.
+func (p *fragmentBuilder) keyBound(b *plan.Bound) *keyBound {
+	if b == nil {
+		return nil
+	}
+	return &keyBound{p.expression(b.Value), b.Inclusive, b.Optional}
+}
+
+// bound decodes a bound, which may be nil.
+func (b *keyBound) bound() (*plan.Bound, error) {
+	if b == nil {
+		return nil, nil
+	}
+	value, err := b.Value.scalar()
+	return &plan.Bound{Value: value, Inclusive: b.Inclusive, Optional: b.Optional}, err
+}
 
 // computedColumn is the wire form of a plan.Item.
 type computedColumn struct {
@@ -218,11 +244,17 @@ func (o *stageOperator) readingNode(input plan.Node, conditions []plan.Scalar) (
 			Keep: o.Columns, Filter: conditions,
 		}, nil
 	}
-	key, err := scalarsOf(o.Key)
-	return &plan.LookupJoin{
-		Estimate: o.Estimate, Kind: o.Join, Input: input, Table: table, Index: index, Columns: columns, Equal: key,
-		On: conditions,
-	}, err
+	n := &plan.LookupJoin{
+		Estimate: o.Estimate, Kind: o.Join, Input: input, Table: table, Index: index, Columns: columns, On: conditions,
+	}
+	if n.Equal, err = scalarsOf(o.Key); err != nil {
+		return nil, err
+	}
+	if n.Low, err = o.Low.bound(); err != nil {
+		return nil, err
+	}
+	n.High, err = o.High.bound()
+	return n, err
 }
 
 // sharedReads is the Transaction under which a stage runs.

@@ -221,6 +221,7 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 	case *plan.LookupJoin:
 		o.Kind, o.Join, o.Index = lookupOperator, n.Kind, p.indexRead(n.Table, n.Index, n.Columns)
 		o.Key, o.Conditions = p.expressions(n.Equal), p.expressions(n.On)
+		o.Low, o.High = p.keyBound(n.Low), p.keyBound(n.High)
 		return s.mayRead(n.Table) && b.placeIndex(s, n.Table, n.Index)
 	case *plan.IndexJoin:
 		o.Kind, o.Index = indexJoinOperator, p.indexRead(n.Table, &n.Table.Primary, n.Columns)

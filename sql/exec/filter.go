@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -43,12 +44,59 @@ type gate []scalar
 // gateOf returns the gate for some conditions over the columns of s. compiled are the same conditions.
 func gateOf(conditions []plan.Scalar, compiled []scalar, s schema) (g gate) {
 	for i, c := range conditions {
-		usesRow := slices.ContainsFunc(plan.ColumnIDsOf(c), func(id plan.ColumnID) bool { return s.find(id) >= 0 })
-		if !usesRow && !plan.IsVolatile(c) && (isSingle(compiled[i]) || !hasEffects(c) || plan.HasSubquery(c)) {
+		if !s.hasColumnOf(c) && !plan.IsVolatile(c) && (isSingle(compiled[i]) || !hasEffects(c) || plan.HasSubquery(c)) {
 			g = append(g, compiled[i])
 		}
 	}
 	return g
+}
+
+// hasColumnOf reports whether an expression uses a column of s.
+func (s schema) hasColumnOf(e plan.Scalar) bool {
+	return slices.ContainsFunc(plan.ColumnIDsOf(e), func(id plan.ColumnID) bool { return s.find(id) >= 0 })
+}
+
+// scanGate is gateOf for a scan. It adds the conditions that the key of its only span decides.
+func (b *builder) scanGate(n *plan.Scan, filter []scalar, s schema) (gate, error) {
+	g := gateOf(n.Filter, filter, s)
+	if len(n.Spans) != 1 || n.Spans[0].NullEqual != nil {
+		return g, nil
+	}
+	onRow, _ := plan.Partition(n.Filter, s.hasColumnOf)
+	onKey, err := b.conditions(conditionsOnKey(onRow, n.Index, n.Columns, n.Spans[0].Equal), nil)
+	return append(g, onKey...), err
+}
+
+// conditionsOnKey returns those conditions on the columns of an index entry that can be tested without reading it,
+// given the values of its leading key columns. The results use these values in place of the columns.
+func conditionsOnKey(
+	conditions []plan.Scalar, ix *catalog.Index, columns []plan.TableColumn, key []plan.Scalar,
+) (early []plan.Scalar) {
+	if len(conditions) == 0 || len(key) == 0 {
+		return nil
+	}
+	replace := func(s plan.Scalar) plan.Scalar {
+		// A stored value can differ from an equal one, as 1.00 does from 1.0.
+		v, ok := s.(*plan.Variable)
+		for i := 0; ok && i < len(key) && plan.EqualityIsIdentity(v.T); i++ {
+			t := key[i].Type()
+			if v.ID == plan.FindColumn(columns, ix.Columns[i].Column) && t.OID == v.T.OID && t.CollatesLike(v.T) {
+				return key[i]
+			}
+		}
+		return nil
+	}
+	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
+	isRepeatable := func(c plan.Scalar) bool { return !plan.HasSubquery(c) && !plan.IsVolatile(c) && !hasEffects(c) }
+	for _, c := range conditions {
+		if !isRepeatable(c) {
+			continue
+		}
+		if c = plan.MapScalar(c, replace); !plan.ColumnsOf(c).Intersects(own) && isRepeatable(c) {
+			early = append(early, c)
+		}
+	}
+	return early
 }
 
 // isClosed reports whether no row can pass. It leaves the error of a condition to the first row that reaches it.

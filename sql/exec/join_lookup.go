@@ -22,6 +22,15 @@ func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	l.counted = true
+	if l.bounds.low, err = b.spanBound(n.Low); err != nil {
+		return nil, nil, err
+	}
+	if l.bounds.high, err = b.spanBound(n.High); err != nil {
+		return nil, nil, err
+	}
+	if l.required, err = b.conditions(conditionsOnKey(n.On, n.Index, n.Columns, n.Equal), s); err != nil {
+		return nil, nil, err
+	}
 	right, wanted := tableSchema(n.Table, n.Columns)
 	j := &lookupJoin{lookupReader: l}
 	l.fetcher.firstOnly = (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0

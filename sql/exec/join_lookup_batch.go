@@ -7,7 +7,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -29,6 +28,10 @@ type lookupReader struct {
 	layout   *rowenc.Layout
 	key      []scalar // a row with a NULL in its key matches nothing, unless nullKeys is set
 	nullKeys bool
+	bounds   indexSpan // the range of the next key column
+	// required are conditions without which an input row has no match, and passed is a buffer for their result.
+	required []scalar
+	passed   []int32
 	fetcher  fetcher
 	anyOrder bool      // see allowAnyOrder
 	offset   *rowLimit // a limit whose OFFSET is skipped without lookups, or nil
@@ -198,26 +201,53 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
 	}
+	keyBytes, err = l.addWanted(b)
+	return b, keyBytes, err
+}
+
+// addWanted appends a span to wanted for each row of a batch, whose keys are in l.vectors.
+func (l *lookupReader) addWanted(b *vector.Batch) (keyBytes int, err error) {
+	passing, err := l.mayMatch(b)
+	if err != nil {
+		return 0, err
+	}
 	all := make([]byte, 0, 24*b.Length) // never reused, because the transaction retains keys
+	next := 0                           // the next row of passing
 	for n := range b.Length {
-		var w keySpan
-		if i := b.Row(n); l.nullKeys || !anyNull(l.vectors, i) {
+		var w [1]keySpan
+		i := b.Row(n)
+		passes := next < passing.n && passing.at(next) == i
+		if passes {
+			next++
+		}
+		if passes && (l.nullKeys || !anyNull(l.vectors, i)) {
 			l.values = l.values[:0]
 			for _, v := range l.vectors {
 				l.values = append(l.values, v.Datum(i))
 			}
 			key, exact, err := l.layout.AppendPartialKey(all, l.values)
 			if err != nil {
-				return nil, 0, err
+				return 0, err
 			}
-			w.start, all = slices.Clip(key), key[len(key):]
-			if !exact {
-				w.end = keys.PrefixEnd(key)
+			all = key[len(key):]
+			if exact {
+				w[0].start = slices.Clip(key)
+			} else if _, err := l.bounds.appendRange(w[:0], l.layout, slices.Clip(key), len(l.values)); err != nil {
+				return 0, err
 			}
 		}
-		l.wanted, keyBytes = append(l.wanted, w), keyBytes+len(w.start)+len(w.end)
+		l.wanted, keyBytes = append(l.wanted, w[0]), keyBytes+len(w[0].start)+len(w[0].end)
 	}
-	return b, keyBytes, nil
+	return keyBytes, nil
+}
+
+// mayMatch returns the rows of a batch that satisfy l.required. It leaves an error to the first match that has it.
+func (l *lookupReader) mayMatch(b *vector.Batch) (r rows, err error) {
+	r, l.passed, err = selectTrue(l.required, b, rowsOf(b), l.passed)
+	if err != nil && isRowError(err) {
+		return rowsOf(b), nil
+	}
+	return r, err
 }
 
 // afterOffset returns the rows of a batch that the OFFSET does not skip, or nil if there are none.

@@ -9,7 +9,7 @@ import (
 // fragmentVersion is the version of the encoding of fragments, stages and their results. A node that receives another
 // version returns plain rows or refuses the stage, so that mixed-version clusters work. Increment it for every change,
 // even a new field, because an older node would ignore that field.
-const fragmentVersion = 5
+const fragmentVersion = 6
 
 // fragment is the wire form of the part of a plan that leaseholders run on the rows of a Scan. It depends on nothing
 // but those rows: it uses no settings, no user-defined types and only immutable functions. Parameters, outer columns

@@ -111,7 +111,9 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	if op.filter, err = b.conditions(n.Filter, s); err != nil {
 		return nil, nil, err
 	}
-	op.gate = gateOf(n.Filter, op.filter, s)
+	if op.gate, err = b.scanGate(n, op.filter, s); err != nil {
+		return nil, nil, err
+	}
 	for _, condition := range n.Filter {
 		var on []int
 		for _, id := range plan.ColumnIDsOf(condition) {

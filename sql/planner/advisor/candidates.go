@@ -113,7 +113,10 @@ func (c *collector) visit(n plan.Node) {
 			c.addConditions(x.Filter)
 		}
 	case *plan.LookupJoin:
-		c.addUse(x.Table, x.Columns)
+		u := c.addUse(x.Table, x.Columns)
+		if x.Low != nil || x.High != nil {
+			u.compared = append(u.compared, keyColumn{column: x.Index.Columns[len(x.Equal)].Column})
+		}
 		c.addConditions(x.On)
 		c.addOperands(false, x.Equal...)
 	case *plan.Filter:

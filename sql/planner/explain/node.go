@@ -462,16 +462,7 @@ func (e *explainer) lookupNode(x *explained, v *plan.LookupJoin) {
 		inner.kind = "Index Only Scan"
 	}
 	inner.title = inner.kind + " using " + types.QuoteIdentifier(v.Index.Name) + " on " + e.table(v.Table, v.Columns)
-	var parts []string
-	for i, s := range v.Equal {
-		c := v.Table.Column(v.Index.Columns[i].Column)
-		parts = append(parts, "("+types.QuoteIdentifier(c.Name)+" = "+e.scalar(s)+")")
-	}
-	text := strings.Join(parts, " AND ")
-	if len(parts) > 1 {
-		text = "(" + text + ")"
-	}
-	inner.add("Index Cond", text)
+	inner.add("Index Cond", e.span(&plan.Scan{Table: v.Table, Index: v.Index}, v.Span()))
 	e.addFilter(inner, v.Columns, v.On)
 	x.children = append(x.children, e.node(v.Input), inner)
 }

@@ -107,6 +107,7 @@ func (o *optimizer) lookupBy(
 		return nil
 	}
 	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
+	o.addLookupRange(j, columns, seen[len(on):], used[len(on):])
 	var rest []plan.Scalar
 	for i, c := range conditions {
 		if !used[i] {
@@ -119,12 +120,25 @@ func (o *optimizer) lookupBy(
 	return o.withFoundCost(o.finishLookup(j, scan, cheapestFirst(rest), rows))
 }
 
+// addLookupRange sets the bounds of a lookup join from conditions on its table, and marks those that they enforce.
+func (o *optimizer) addLookupRange(j *plan.LookupJoin, columns []plan.TableColumn, filter []plan.Scalar, used []bool) {
+	if len(j.Equal) == len(j.Index.Columns) {
+		return
+	}
+	key := j.Index.Columns[len(j.Equal)]
+	if id := plan.FindColumn(columns, key.Column); id != 0 && !j.Table.LosesOrder(key) {
+		spans := []plan.Span{{}}
+		o.addRange(spans, o.constraintsOf(columns, filter), id, used)
+		j.Low, j.High = spans[0].Low, spans[0].High
+	}
+}
+
 // finishLookup sets the columns, the remaining conditions and the cost of a lookup join. If the index is not covering,
 // it adds an IndexJoin, or returns nil unless the join is an inner join.
 func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []plan.Scalar, rows float64) plan.Node {
 	l := j.Input.Estimated()
 	tableRows := o.tableRows(scan.Table)
-	matches := o.spanRows(scan, j.Index, []plan.Span{{Equal: j.Equal}}, tableRows)
+	matches := o.spanRows(scan, j.Index, []plan.Span{j.Span()}, tableRows)
 	if j.Unique {
 		matches = 1
 	}

@@ -193,11 +193,16 @@ type LookupJoin struct {
 	// Equal are the values of the leading key columns. They are expressions over the columns of Input, and have the
 	// types of the key columns.
 	Equal []Scalar
+	// Low and High may restrict the next key column, as in a Span. They use no columns of Input.
+	Low, High *Bound
 	// Unique is true if at most one entry matches each input row.
 	Unique bool
 	// On holds further conditions over both sides.
 	On []Scalar
 }
+
+// Span returns the keys that are read for one input row.
+func (n *LookupJoin) Span() Span { return Span{Equal: n.Equal, Low: n.Low, High: n.High} }
 
 // Output returns the input's columns, then (unless Semi or Anti) the table's.
 func (n *LookupJoin) Output() []ColumnID {
@@ -222,6 +227,8 @@ func (n *LookupJoin) mapped(m *mapper) Node {
 	c := *n
 	c.Input = m.input(n.Input)
 	c.Equal = m.list(n.Equal)
+	c.Low = mapPointer(m, n.Low, m.bound)
+	c.High = mapPointer(m, n.High, m.bound)
 	c.On = m.list(n.On)
 	return ifChanged(m, n, &c)
 }
