@@ -184,25 +184,6 @@ func (o *optimizer) limitOf(x *plan.Limit, input float64) float64 {
 	})
 }
 
-// findsOneRow reports whether a scan looks up a unique key, so that its other conditions cannot affect the plan.
-func (o *optimizer) findsOneRow(scan *plan.Scan) bool {
-	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
-	var fixed plan.ColumnSet
-	for _, c := range scan.Filter {
-		if call, ok := c.(*plan.Call); ok && plan.IsEquivalence(call.Function) && plan.ColumnsOf(c).SubsetOf(own) {
-			if k := o.constrain(c, own); k != nil && k.equal != nil {
-				fixed.Add(k.column)
-			}
-		}
-	}
-	return !fixed.Empty() && slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
-		return ix.Unique && !slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
-			id := plan.FindColumn(scan.Columns, k.Column)
-			return id == 0 || !fixed.Has(id)
-		})
-	})
-}
-
 // finishAssumptions stores the assumptions about rows in the plan, except those that are not worth checking.
 func (o *optimizer) finishAssumptions() {
 	assumptions := &o.logical.Plan.Assumptions

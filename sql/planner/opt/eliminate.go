@@ -35,40 +35,64 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 
 // hasOneGroup reports whether all rows of n are equal in some columns, so that the first can stand for them.
 func (o *optimizer) hasOneGroup(n plan.Node, columns []plan.ColumnID) bool {
-	return plan.ColumnSetOf(columns...).SubsetOf(o.constantColumns(n)) && !plan.NodeIsVolatile(n) &&
-		o.Apply(plan.PushLimit)
+	constants := o.constantColumns(n)
+	for _, id := range columns {
+		if _, ok := constants[id]; !ok {
+			return false
+		}
+	}
+	return !plan.NodeIsVolatile(n) && o.Apply(plan.PushLimit)
 }
 
-// constantColumns returns columns that conditions in a normalized tree make equal in all of its rows.
-func (o *optimizer) constantColumns(n plan.Node) (set plan.ColumnSet) {
+// constantColumns returns columns that conditions in a normalized tree make equal in all of its rows. Each has its
+// equality with a constant, or nil if there is none, as for a column that equals a value of an outer row.
+func (o *optimizer) constantColumns(n plan.Node) map[plan.ColumnID]*plan.Equality {
+	set := map[plan.ColumnID]*plan.Equality{}
+	o.addConstantColumns(set, n)
+	return set
+}
+
+func (o *optimizer) addConstantColumns(set map[plan.ColumnID]*plan.Equality, n plan.Node) {
+	o.Poll()
+	var conditions []plan.Scalar
 	switch x := n.(type) {
 	case *plan.Scan:
-		for _, k := range o.constraintsOf(x.Columns, x.Filter) { // Values of an outer row count too.
+		for _, k := range o.constraintsOf(x.Columns, x.Filter) {
 			if k != nil && k.exact && len(k.equal) == 1 {
-				set.Add(k.column)
+				set[k.column] = nil
 			}
 		}
+		conditions = x.Filter
 	case *plan.Filter:
-		return plan.WithConstantColumns(o.constantColumns(x.Input), x.Conditions)
-	case *plan.Sort:
-		return o.constantColumns(x.Input)
-	case *plan.Project:
-		set = o.constantColumns(x.Input)
-		for _, i := range x.Items {
-			if v, ok := i.Value.(*plan.Variable); ok && set.Has(v.ID) {
-				set.Add(i.ID)
-			}
+		o.addConstantColumns(set, x.Input)
+		conditions = x.Conditions
+	case *plan.Sort, *plan.JoinGroup:
+		for _, in := range n.Inputs() {
+			o.addConstantColumns(set, in)
 		}
-	case *plan.JoinGroup:
-		for _, in := range x.Members {
-			set.Union(o.constantColumns(in))
+	case *plan.Project:
+		o.addConstantColumns(set, x.Input)
+		for _, i := range x.Items {
+			v, ok := i.Value.(*plan.Variable)
+			if !ok {
+				continue
+			}
+			if e, ok := set[v.ID]; e != nil {
+				renamed := map[plan.ColumnID]plan.Scalar{v.ID: o.Variable(i.ID)}
+				conditions = append(conditions, plan.Substitute(e.Call, renamed))
+			} else if ok {
+				set[i.ID] = nil
+			}
 		}
 	case *plan.Join:
 		if x.Kind != plan.Right && x.Kind != plan.Full {
-			return o.constantColumns(x.Left)
+			o.addConstantColumns(set, x.Left)
 		}
 	}
-	return set
+	_, _, constants := parseEqualities(conditions)
+	for _, e := range constants {
+		set[e.Left.ID] = e
+	}
 }
 
 func firstRowOf(n plan.Node) *plan.Limit { return &plan.Limit{Input: n, Count: bigint(1)} }

@@ -33,6 +33,63 @@ func (e *equalColumns) unite(a, b plan.ColumnID) {
 // maxClass is the size of the largest equivalence class for which an equality is generated for every pair of columns.
 const maxClass = 16
 
+// parseEqualities returns the equalities of two different columns among some conditions, the classes that they form,
+// and the equalities of a column and a constant.
+func parseEqualities(all []plan.Scalar) (pairs []*plan.Equality, classes equalColumns, constants []*plan.Equality) {
+	for _, c := range all {
+		switch e := plan.ParseEquality(c); {
+		case e == nil:
+		case e.Right == nil:
+			constants = append(constants, e)
+		case e.Left.ID != e.Right.ID:
+			classes.unite(e.Left.ID, e.Right.ID)
+			pairs = append(pairs, e)
+		}
+	}
+	return pairs, classes, constants
+}
+
+// carryConstants rewrites conditions for rows that satisfy some equalities with constants. Given b = $1, it adds a = $1
+// for a = b if mayFix accepts the column a, and moves the now redundant a = b to implied.
+func (o *optimizer) carryConstants(
+	all []plan.Scalar, constants []*plan.Equality, mayFix func(plan.ColumnID) bool,
+) (kept, implied []plan.Scalar) {
+	pairs, classes, _ := parseEqualities(all)
+	if len(pairs) == 0 || len(constants) == 0 || !o.Apply(plan.CloseEqualities) {
+		return all, nil
+	}
+	first := map[plan.ColumnID]*plan.Call{} // indexed by class
+	var fixed plan.ColumnSet
+	for _, e := range constants {
+		class := classes.find(e.Left.ID)
+		if first[class] == nil {
+			first[class] = e.Call
+		}
+		if plan.EqualScalars(first[class].Arguments[1], e.Call.Arguments[1]) {
+			fixed.Add(e.Left.ID)
+		}
+	}
+	var derived []plan.Scalar
+	for _, e := range pairs {
+		k := first[classes.find(e.Left.ID)]
+		for i, v := range []*plan.Variable{e.Left, e.Right} {
+			a := e.Call.Arguments[i]
+			if k != nil && !fixed.Has(v.ID) && mayFix(v.ID) && a.Type().OID == k.Arguments[0].Type().OID {
+				fixed.Add(v.ID)
+				derived = append(derived,
+					&plan.Call{Function: k.Function, Arguments: []plan.Scalar{a, k.Arguments[1]}, Operator: "="})
+			}
+		}
+	}
+	implied, kept = plan.Partition(all, func(c plan.Scalar) bool {
+		e := plan.ParseEquality(c)
+		return e != nil && e.Right != nil && fixed.Has(e.Left.ID) && fixed.Has(e.Right.ID)
+	})
+	return slices.Concat(kept, derived), implied
+}
+
+func anyColumn(plan.ColumnID) bool { return true }
+
 // closeEqualities computes the transitive closure of the equality conditions:
 //
 //	a = b, b = constant   adds a = constant, and moves the now redundant a = b to implied
@@ -40,32 +97,16 @@ const maxClass = 16
 //
 // It records in o.closedClass the equalities of each class that ends up with one for every pair of its columns.
 func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.Scalar) {
-	var classes equalColumns
-	var pairs []*plan.Equality
-	parsed := make([]*plan.Equality, len(all)) // nil for the other conditions
-	for i, c := range all {
+	for _, c := range all {
 		delete(o.closedClass, c)
-		parsed[i] = plan.ParseEquality(c)
-		if e := parsed[i]; e != nil && e.Right != nil && e.Left.ID != e.Right.ID {
-			classes.unite(e.Left.ID, e.Right.ID)
-			pairs = append(pairs, e)
-		}
 	}
+	_, _, constants := parseEqualities(all)
+	closed, implied = o.carryConstants(all, constants, anyColumn)
+	pairs, classes, _ := parseEqualities(closed)
 	if len(pairs) == 0 || !o.Apply(plan.CloseEqualities) {
-		return all, nil
+		return closed, implied
 	}
-	constants := map[plan.ColumnID]*plan.Equality{} // indexed by class
-	fixed := plan.ColumnSet{}
-	for _, e := range parsed {
-		if e != nil && e.Right == nil {
-			if class := classes.find(e.Left.ID); constants[class] == nil {
-				constants[class] = e
-			}
-			if k := constants[classes.find(e.Left.ID)]; plan.EqualScalars(k.Call.Arguments[1], e.Call.Arguments[1]) {
-				fixed.Add(e.Left.ID)
-			}
-		}
-	}
+	closed = slices.Clip(closed)
 	members := map[plan.ColumnID][]plan.Scalar{} // For each class, its columns as operands of =, including any cast.
 	var order []plan.ColumnID
 	joined := map[[2]plan.ColumnID]bool{}
@@ -86,22 +127,16 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 	numbers := map[plan.ColumnID]int{} // for the classes that get all pairs
 	for _, class := range order {
 		list := members[class]
-		k := constants[class]
-		if k == nil && len(list) <= maxClass {
-			o.closedClasses++
-			numbers[class] = o.closedClasses
+		if len(list) > maxClass {
+			continue
 		}
+		o.closedClasses++
+		numbers[class] = o.closedClasses
 		for i, a := range list {
 			id := plan.StripTextCast(a).(*plan.Variable).ID
-			if k != nil && !fixed.Has(id) && a.Type().OID == k.Call.Arguments[0].Type().OID {
-				fixed.Add(id)
-				closed = append(closed, &plan.Call{
-					Function: k.Call.Function, Arguments: []plan.Scalar{a, k.Call.Arguments[1]}, Operator: "=",
-				})
-			}
 			for _, b := range list[i+1:] {
 				other := plan.StripTextCast(b).(*plan.Variable).ID
-				if numbers[class] != 0 && !joined[[2]plan.ColumnID{min(id, other), max(id, other)}] {
+				if !joined[[2]plan.ColumnID{min(id, other), max(id, other)}] {
 					closed = append(closed,
 						&plan.Call{
 							Function: pairs[slices.IndexFunc(pairs,
@@ -112,15 +147,6 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 			}
 		}
 	}
-	var given []plan.Scalar
-	for i, c := range all {
-		if e := parsed[i]; e != nil && e.Right != nil && fixed.Has(e.Left.ID) && fixed.Has(e.Right.ID) {
-			implied = append(implied, c)
-		} else {
-			given = append(given, c)
-		}
-	}
-	closed = append(given, closed...)
 	if o.closedClass == nil {
 		o.closedClass = map[plan.Scalar]int{}
 	}

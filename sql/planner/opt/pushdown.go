@@ -296,7 +296,7 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 			used := plan.ColumnsOf(c)
 			return (notVolatile(c) || used.Intersects(left)) && !used.Intersects(right)
 		})
-		toRight, on := plan.Partition(o.withLeftConstants(x, toLeft, right), func(c plan.Scalar) bool {
+		toRight, on := plan.Partition(o.withConstants(x, toLeft, right), func(c plan.Scalar) bool {
 			used := plan.ColumnsOf(c)
 			return (notVolatile(c) || used.Intersects(right)) && !used.Intersects(left)
 		})
@@ -314,7 +314,7 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 				conditions)
 		}
 		toLeft, above := plan.Partition(conditions, notVolatile)
-		toRight, on := plan.Partition(o.withLeftConstants(x, toLeft, right), func(c plan.Scalar) bool {
+		toRight, on := plan.Partition(o.withConstants(x, toLeft, right), func(c plan.Scalar) bool {
 			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left) && !plan.ColumnsOf(c).Empty()
 		})
 		if x.Kind == plan.Semi {
@@ -347,29 +347,26 @@ func (o *optimizer) isInnerJoin(x *plan.Join) bool {
 		o.Apply(plan.SemiJoinAsInner)
 }
 
-// withLeftConstants returns the conditions of a left, semi or anti join whose left rows satisfy toLeft. If that has
-// a.tenant = $1, then b.tenant = a.tenant becomes b.tenant = $1, which the right input can check by itself.
-func (o *optimizer) withLeftConstants(x *plan.Join, toLeft []plan.Scalar, right plan.ColumnSet) []plan.Scalar {
-	on := x.On
-	for _, c := range toLeft {
-		k := plan.ParseEquality(c)
-		if k == nil || k.Right != nil || x.NullAware {
-			continue
-		}
-		for i, condition := range on {
-			e := plan.ParseEquality(condition)
-			if e == nil || e.Right == nil || e.Call.Arguments[0].Type().OID != k.Call.Arguments[0].Type().OID {
-				continue
-			}
-			columns := []plan.ColumnID{e.Left.ID, e.Right.ID}
-			if at := slices.Index(columns, k.Left.ID); at >= 0 && right.Has(columns[1-at]) &&
-				o.Apply(plan.CloseEqualities) {
-				on = slices.Clone(on)
-				arguments := []plan.Scalar{e.Call.Arguments[1-at], k.Call.Arguments[1]}
-				on[i] = &plan.Call{Function: k.Call.Function, Arguments: arguments, Operator: "="}
+// withConstants returns the conditions of a left, semi or anti join whose left rows satisfy toLeft. If that has
+// a.tenant = $1, then b.tenant = a.tenant becomes b.tenant = $1, which the right input can check by itself. Only a semi
+// join also carries constants to its left input, because the others keep the left rows that have no match.
+func (o *optimizer) withConstants(x *plan.Join, toLeft []plan.Scalar, right plan.ColumnSet) []plan.Scalar {
+	if x.NullAware {
+		return x.On
+	}
+	_, _, constants := parseEqualities(toLeft)
+	mayFix := right.Has
+	if x.Kind == plan.Semi {
+		_, _, own := parseEqualities(x.On)
+		constants, mayFix = append(constants, own...), anyColumn
+		below := o.constantColumns(x.Right)
+		for _, id := range right.IDs() {
+			if below[id] != nil {
+				constants = append(constants, below[id])
 			}
 		}
 	}
+	on, _ := o.carryConstants(x.On, constants, mayFix)
 	return on
 }
 

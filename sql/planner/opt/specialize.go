@@ -53,7 +53,7 @@ func (o *optimizer) specializeScan(scan *plan.Scan) []plan.Scalar {
 	if len(o.logical.Plan.Parameters) == 0 || o.plansMember || !slices.ContainsFunc(scan.Filter, hasParameter) {
 		return scan.Filter
 	}
-	if o.findsOneRow(scan) {
+	if o.IsUnique(scan, plan.ColumnSet{}) { // The other conditions cannot affect the lookup of a unique key.
 		o.ofOneRow.AddAll(plan.TableColumnIDs(scan.Columns))
 		return scan.Filter
 	}
