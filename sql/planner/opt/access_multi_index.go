@@ -26,20 +26,23 @@ func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan,
 	o.addIndexIntersection(c, g, scan, constraints)
 }
 
-// searchConditions returns conditions by which an index finds the rows of one arm of an OR, or nil if none can. They
-// are those of the arm and, if the index needs them for its leading keys or its predicate, some of shared.
-func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar) []plan.Scalar {
+// searchConditions returns the lists of conditions by which an index finds the rows of one arm of an OR. Each has those
+// of the arm and, if the index uses them for further keys or needs them for its predicate, some of shared.
+func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar) (lists [][]plan.Scalar) {
 	pathBy := func(ix *catalog.Index, conditions []plan.Scalar) *path {
 		return o.pathFor(scan, ix, conditions, o.constraintsOf(scan.Columns, conditions))
 	}
 	narrows := func(ix *catalog.Index) bool { return ix.Predicate != 0 || pathBy(ix, arm).columns > 0 }
 	if slices.ContainsFunc(o.indexesFor(scan, arm), narrows) || o.searchFor(scan, arm, arm) != nil {
-		return arm
+		lists = append(lists, arm)
+	}
+	if len(shared) == 0 {
+		return lists
 	}
 	all := slices.Concat(shared, arm)
 	for _, ix := range o.indexesFor(scan, all) {
 		p := pathBy(ix, all)
-		if p.columns <= pathBy(ix, shared).columns {
+		if p.columns == 0 || p.columns <= pathBy(ix, shared).columns {
 			continue
 		}
 		var inPredicate plan.ColumnSet
@@ -52,9 +55,24 @@ func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar)
 				needed = append(needed, c)
 			}
 		}
-		return append(needed, arm...)
+		needed = append(needed, arm...)
+		if !slices.ContainsFunc(lists, func(known []plan.Scalar) bool { return slices.Equal(known, needed) }) {
+			lists = append(lists, needed)
+		}
 	}
-	return nil
+	return lists
+}
+
+// armScan returns the keyScan for one arm of an OR that is cheapest together with fetching its rows, or nil if no index
+// can find them.
+func (o *optimizer) armScan(scan *plan.Scan, arm, shared []plan.Scalar) (best plan.Node, key []plan.ColumnID) {
+	costOf := func(n plan.Node) float64 { return n.Estimated().Cost + n.Estimated().Rows*lookupCost }
+	for _, conditions := range o.searchConditions(scan, arm, shared) {
+		if n, ids := o.keyScan(scan, conditions); best == nil || costOf(n) < costOf(best) {
+			best, key = n, ids
+		}
+	}
+	return best, key
 }
 
 // keyScan plans a scan for the primary keys of the rows that satisfy conditions.
@@ -82,12 +100,8 @@ func (o *optimizer) addIndexUnion(c *candidates, g *group, scan *plan.Scan, at i
 		return isOr || mayFail(f)
 	})
 	for _, arm := range or.Arguments {
-		conditions := o.searchConditions(scan, plan.Conjuncts(arm, nil), shared)
-		if conditions == nil {
-			return
-		}
-		n, key := o.keyScan(scan, conditions)
-		if c.cannotWin(n.Estimated().Startup, n.Estimated().Cost) {
+		n, key := o.armScan(scan, plan.Conjuncts(arm, nil), shared)
+		if n == nil || c.cannotWin(n.Estimated().Startup, n.Estimated().Cost) {
 			return
 		}
 		if union == nil {
