@@ -498,7 +498,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 				c.add(n)
 			}
 		}
-		if o.replanning < maxReplanning && o.needsScans(scan, x.Left) {
+		if o.needsScans(scan, x.Left) {
 			p := &joinPair{kind: plan.Inner, rightTree: &rest, on: []plan.Scalar{equal}}
 			o.addParameterizedJoinFrom(c, g, p, distinct)
 		}

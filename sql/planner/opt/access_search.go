@@ -295,7 +295,6 @@ func (o *optimizer) addSearch(c *candidates, g *group, scan *plan.Scan) {
 func (o *optimizer) joinCanSearch(p *joinPair) bool {
 	scan, ok := p.right.node.(*plan.Scan)
 	return ok && p.kind != plan.Right && hasInvertedIndex(scan.Table) &&
-		!slices.ContainsFunc(p.on, plan.HasSubquery) && rerunnable(scan) &&
 		o.searchFor(scan, p.on, slices.Concat(p.on, scan.Filter)) != nil
 }
 

@@ -270,13 +270,12 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	case isVirtual:
 		o.addVirtualLookupJoinFrom(c, g, x, distinct)
 	case scansHierarchy(x.right.node):
-		if o.replanning < maxReplanning && o.worthParameterizing(x) {
+		if o.worthParameterizing(x) {
 			o.addParameterizedJoinFrom(c, g, x, distinct)
 		}
 	default:
 		o.addLookupJoinsFrom(c, g, x, distinct)
-		if o.replanning < maxReplanning && !slices.ContainsFunc(p.on, plan.HasSubquery) && rerunnable(x.rightTree) &&
-			o.needsScans(x.rightTree, p.equalLeft...) {
+		if o.needsScans(x.rightTree, p.equalLeft...) {
 			o.addParameterizedJoinFrom(c, g, x, distinct)
 		}
 	}
@@ -311,7 +310,7 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	if len(p.equalLeft) == 0 && !searches {
 		return
 	}
-	if o.replanning >= maxReplanning || (!searches && !o.worthParameterizing(p)) {
+	if !searches && !o.worthParameterizing(p) {
 		return
 	}
 	inputs := []plan.Node{o.best(p.left, required{fraction: c.fraction})}
@@ -334,8 +333,7 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 // condition on the table alone, for the key column after the joined ones.
 func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 	scan, ok := p.right.node.(*plan.Scan)
-	if !ok || p.kind == plan.Right || len(p.rest)+len(scan.Filter) == 0 || !rerunnable(scan) ||
-		slices.ContainsFunc(p.on, plan.HasSubquery) || slices.ContainsFunc(p.on, plan.IsVolatile) {
+	if !ok || p.kind == plan.Right || len(p.rest)+len(scan.Filter) == 0 || slices.ContainsFunc(p.on, plan.IsVolatile) {
 		return false
 	}
 	own := plan.ColumnSetOf(scan.Output()...)
@@ -363,7 +361,8 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 }
 
 // narrowsLookups reports whether an index begins with columns that the conditions of a join fix, and continues with one
-// for which the scan has a range or a list, as in tenant = t.id AND created > $1.
+// for which the scan has a range or a list, as in tenant = t.id AND state IN (1, 2). A lookup join can use the range
+// too, but fetches rows through a non-covering index only for an inner join.
 func (o *optimizer) narrowsLookups(scan *plan.Scan, on []plan.Scalar) bool {
 	return len(scan.Filter) > 0 && slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
 		if len(ix.Columns) < 2 {
@@ -375,9 +374,11 @@ func (o *optimizer) narrowsLookups(scan *plan.Scan, on []plan.Scalar) bool {
 	})
 }
 
-// addParameterizedJoinFrom is addParameterizedJoin for one given plan of the left input.
+// addParameterizedJoinFrom is addParameterizedJoin for one given plan of the left input. It adds nothing if the right
+// input cannot be planned again with the join's conditions.
 func (o *optimizer) addParameterizedJoinFrom(c *candidates, g *group, p *joinPair, left plan.Node) {
-	if !o.Apply(plan.ParameterizeJoin) {
+	if o.replanning >= maxReplanning || slices.ContainsFunc(p.on, plan.HasSubquery) || !rerunnable(p.rightTree) ||
+		!o.Apply(plan.ParameterizeJoin) {
 		return
 	}
 	l := left.Estimated()
@@ -418,10 +419,10 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 	switch x := p.rightTree.(type) {
 	case *plan.Scan:
 		if x.Table.Hierarchy != nil { // Its members may have indexes, and the conditions may prune them.
-			return !slices.ContainsFunc(p.on, plan.HasSubquery)
+			return true
 		}
 		if p.kind == plan.Inner { // A lookup join covers most cases.
-			return !slices.ContainsFunc(p.on, plan.HasSubquery) && rerunnable(x) && o.needsScans(x, p.equalRight...)
+			return o.needsScans(x, p.equalRight...)
 		}
 	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
 	case *plan.JoinGroup:
@@ -430,9 +431,6 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 			return false
 		}
 	default:
-		return false
-	}
-	if slices.ContainsFunc(p.on, plan.HasSubquery) || !rerunnable(p.rightTree) {
 		return false
 	}
 	return sorts(p.rightTree) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
