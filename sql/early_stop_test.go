@@ -138,3 +138,67 @@ func TestCachedLookupsOfALargeKey(t *testing.T) {
 		t.Errorf("the join yields %s, want %s", got, want)
 	}
 }
+
+// In this schema, the first team has half of the members, and its first member has half of the posts.
+const skewed = `
+	CREATE TABLE team (id int PRIMARY KEY, open bool);
+	CREATE TABLE member (id int PRIMARY KEY, team int, at int, role int, note text);
+	CREATE TABLE post (id int PRIMARY KEY, team int, member int, at int, state int, note text);
+	INSERT INTO team SELECT i, i > 1 FROM generate_series(1, 200) i;
+	INSERT INTO member SELECT i, CASE WHEN i <= 2000 THEN 1 ELSE i % 199 + 2 END, i, i % 10, 'm' || i
+		FROM generate_series(1, 4000) i;
+	INSERT INTO post SELECT i, i % 2 + 1, CASE WHEN i % 2 = 0 THEN 1 ELSE i % 4000 + 1 END, i, i % 20, 'p' || i
+		FROM generate_series(1, 12000) i;
+	CREATE INDEX ON member (team); CREATE INDEX ON member (at);
+	CREATE INDEX ON post (member, at); CREATE INDEX ON post (state, at); ANALYZE`
+
+// Each query runs several times, because later executions use other plans, with parameters in place of the literals.
+func TestSkewedJoinsReadLittle(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, skewed)
+	const noTeam = "SELECT count(m.note) FROM post p JOIN team t ON t.id = p.team JOIN member m ON m.id = p.member " +
+		"WHERE p.team = 1 AND t.open"
+	const ofTeam = "SELECT count(*) FROM team t JOIN member m ON m.team = t.id WHERE NOT t.open AND "
+	for query, want := range map[string]string{
+		noTeam:                      "0",
+		noTeam + " AND m.role < 3":  "0", // The hash join has a Bloom filter.
+		ofTeam + "m.team IN (7, 9)": "0",
+		ofTeam + "m.team > 1":       "0",
+		"SELECT count(*) FROM member WHERE team = 1 AND team > 5":                                      "0",
+		"SELECT (SELECT count(*) FROM member WHERE team = t.id AND team > 5) FROM team t WHERE id < 2": "0",
+		"SELECT EXISTS (SELECT FROM member m JOIN team t ON t.id = m.team WHERE t.id > 1)":             "t",
+		"SELECT EXISTS (SELECT FROM post p JOIN member m ON m.id = p.member WHERE m.id > 1)":           "t",
+		`SELECT count(*) FROM member m WHERE id < 50
+			AND EXISTS (SELECT FROM post WHERE member = m.id AND at > 11990)`: "1",
+		`SELECT count(p.at) FROM member m LEFT JOIN post p ON p.member = m.id AND p.at BETWEEN 9 AND 12
+			WHERE m.id < 50`: "4",
+		"SELECT count(note) FROM member m WHERE EXISTS (SELECT FROM post WHERE member = m.id AND member = 1)": "1",
+		"SELECT count(note) FROM member WHERE id IN (SELECT member FROM post WHERE member = 1)":               "1",
+		"SELECT count(note) FROM post WHERE (member = 1 OR state = 3) AND at < 100":                           "54",
+		`SELECT m.id FROM member m JOIN team t ON t.id = m.team WHERE t.id > 0 AND m.id > 0
+			ORDER BY m.at LIMIT 1 OFFSET 100`: "101",
+	} {
+		for range 4 {
+			var got string
+			if read := entriesRead(t, c, func() { got = sqltest.Rows(t, c, query) }); got != want || read > 800 {
+				t.Errorf("%s returns %s after %d entries, want %s:\n%s", query, got, read, want,
+					sqltest.Explain(t, c, query))
+				break
+			}
+		}
+	}
+}
+
+// A condition on the key of a lookup must neither fail for a value that the table lacks, nor see it in another form.
+func TestConditionsOnKeysKeepTheirMeaning(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE a (k int, n numeric); INSERT INTO a VALUES (0, 1.0), (1, 2), (20, NULL);
+		CREATE TABLE b (k int PRIMARY KEY, n numeric UNIQUE);
+		INSERT INTO b SELECT i, i * 1.00 FROM generate_series(1, 3000) i; ANALYZE`)
+	sqltest.Script(t, c, `
+		SELECT count(*), count(b.k) FROM a LEFT JOIN b ON b.k = a.k AND 10 / b.k > 1 -> (3,1)
+		SELECT count(*), count(b.k) FROM a LEFT JOIN b ON b.n = a.n AND b.n::text = '1.00' -> (3,1)
+		SELECT count(*) FROM a WHERE NOT EXISTS (SELECT FROM b WHERE k = a.k AND k > 5) -> (2)
+		SELECT count(*) FROM b WHERE k = 0 AND 10 / k > 1 -> (0)
+		SELECT count(*) FROM b WHERE n = 1.0 AND n::text = '1.00' -> (1)`)
+}

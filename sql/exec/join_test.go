@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/harness/tier"
@@ -123,4 +124,29 @@ func naiveJoin(kind plan.JoinKind, left, right [][]types.Datum, match func(a, b 
 		}
 	}
 	return out
+}
+
+// A consumer that needs no order lets the left input of a join read in parallel, unless the join keeps its order.
+func TestAnyOrderStopsAtJoinsThatKeepOrder(t *testing.T) {
+	table := new(fakeCatalog).add(100, "t", catalog.Column{Name: "k", Type: types.Int4})
+	joins := []plan.Join{{Method: plan.NestedLoop, Lateral: true}, {Method: plan.NestedLoop, SingleRight: true}}
+	for method := plan.Hash; method <= plan.NestedLoop; method++ {
+		joins = append(joins, plan.Join{Method: method})
+	}
+	for _, j := range joins {
+		p := &planning{}
+		left, right := p.scan(table, &table.Primary), p.scan(table, &table.Primary)
+		left.Cost, j.Left, j.Right = minBloomFilterRows, left, right
+		if j.Method != plan.NestedLoop {
+			j.EqualLeft, j.EqualRight = left.Output(), right.Output()
+		}
+		sort := &plan.Sort{Input: &j, Keys: []plan.OrderKey{{ID: left.Columns[0].ID}}}
+		prepared, err := Prepare(t.Context(), nil, p.plan(sort))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if anyOrder := prepared.stats[left].op.(*scan).anyOrder; anyOrder == j.KeepsOrder() {
+			t.Errorf("%+v: the left input may be read in any order: %v", j, anyOrder)
+		}
+	}
 }
