@@ -44,7 +44,8 @@ type gate []scalar
 // gateOf returns the gate for some conditions over the columns of s. compiled are the same conditions.
 func gateOf(conditions []plan.Scalar, compiled []scalar, s schema) (g gate) {
 	for i, c := range conditions {
-		if !s.hasColumnOf(c) && !plan.IsVolatile(c) && (isSingle(compiled[i]) || !hasEffects(c) || plan.HasSubquery(c)) {
+		isConstant := !s.hasColumnOf(c) && !plan.IsVolatile(c)
+		if isConstant && (isSingle(compiled[i]) || !hasEffects(c) || plan.HasSubquery(c)) {
 			g = append(g, compiled[i])
 		}
 	}
@@ -92,7 +93,8 @@ func conditionsOnKey(
 		if !isRepeatable(c) {
 			continue
 		}
-		if c = plan.MapScalar(c, replace); !plan.ColumnsOf(c).Intersects(own) && isRepeatable(c) {
+		c = plan.MapScalar(c, replace)
+		if !plan.ColumnsOf(c).Intersects(own) && isRepeatable(c) {
 			early = append(early, c)
 		}
 	}
