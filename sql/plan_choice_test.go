@@ -300,6 +300,59 @@ func TestAttemptsAreBounded(t *testing.T) {
 	}
 }
 
+// The plan is bad for the large kind, and its correction would be bad for the large owner.
+func TestCorrectionSparesOtherValues(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, outdated+`; INSERT INTO item SELECT i, 2000, 7 FROM generate_series(7001, 7500) i;
+		PREPARE q (int, int) AS SELECT count(note) FROM item WHERE kind = $1 AND owner = $2`)
+	read := func(kind, owner int) int {
+		return entriesRead(t, c, func() { sqltest.Rows(t, c, fmt.Sprintf("EXECUTE q (%d, %d)", kind, owner)) })
+	}
+	for kind := range 5 {
+		read(kind, 7)
+	}
+	before := read(6, 7)
+	var reads []int
+	for owner := range 5 {
+		reads = append(reads, read(5, owner))
+	}
+	if after := read(6, 7); after != before || reads[4] >= reads[0]/2 {
+		t.Errorf("the large kind has read %v entries, and a small one %d and then %d", reads, before, after)
+	}
+}
+
+// The estimates of the chosen plans are right, and only those of the better ones are too high.
+func TestRepeatedQueryTriesGuesses(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE shop (id int PRIMARY KEY, closed bool);
+		CREATE TABLE sale (id int PRIMARY KEY, shop int, at int, amount int, note text);
+		CREATE INDEX ON sale (at); CREATE INDEX ON sale (shop);
+		INSERT INTO shop SELECT i, i >= 70 FROM generate_series(0, 99) i;
+		INSERT INTO sale SELECT i, CASE WHEN i <= 30 THEN 69 + i ELSE i % 70 END, i, i - 1 FROM generate_series(1, 20000) i;
+		ANALYZE`)
+	for query, gains := range map[string]bool{
+		"SELECT id FROM sale WHERE amount < 50 ORDER BY at LIMIT 10":                                       true,
+		"SELECT (SELECT closed FROM shop WHERE id = shop) FROM sale WHERE amount < 50 ORDER BY at LIMIT 9": true,
+		"SELECT sum(amount) FROM sale JOIN shop ON shop.id = shop WHERE closed":                            true,
+		"SELECT at FROM sale WHERE amount < 50 ORDER BY at DESC LIMIT 10":                                  false,
+		"SELECT id FROM sale WHERE amount < 50 AND random() < 2 ORDER BY at LIMIT 10":                      false,
+	} {
+		var reads []int
+		results := map[string]bool{}
+		for range 6 {
+			reads = append(reads, entriesRead(t, c, func() { results[sqltest.Rows(t, c, query)] = true }))
+		}
+		isAsExpected := reads[5] == reads[0]
+		if gains {
+			isAsExpected = reads[5] < reads[0]/10
+		}
+		if !isAsExpected || reads[0] < 20000 || slices.Max(reads) > 2*reads[0] || len(results) != 1 {
+			t.Errorf("the executions of %s read %v entries, and return %v", query, reads, results)
+		}
+	}
+	sqltest.Script(t, c, "SELECT calls, corrects FROM cairn.plan_history WHERE query LIKE 'SELECT at FROM%' -> (6,NULL)")
+}
+
 // A statement with effects has no fallback, but a plan without loops is safe to try.
 func TestMisestimatedWriteIsReplaced(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")

@@ -39,7 +39,7 @@ random.errors: deps build ## plant one fault in each random statement, and compa
 	$(ON_NODES) -run TestQueries ./test/sql/queries -faults-only -duration $(or $(DURATION),20m)
 
 random.plans: deps build ## compare the rows that random queries read with PostgreSQL (QUERIES=10000, SEED=..., QUERY=n)
-	$(ON_NODES) ./test/sql/plans $(if $(QUERY),-query $(QUERY) -script $(CURDIR)/bin/plans.sql,-queries $(or $(QUERIES),10000))
+	$(ON_NODES) ./test/sql/plans $(if $(QUERY),-only $(SEED)/$(QUERY) -script $(CURDIR)/bin/plans.sql,-queries $(or $(QUERIES),10000))
 
 random.history: ## compare tables at earlier times, and their changes, with copies (SEED=...)
 	$(GENERATOR) ./sql -run TestRandomHistory

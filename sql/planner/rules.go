@@ -128,6 +128,7 @@ func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting)
 func (r *rewriter) addHinting(p *plan.Plan) {
 	w := r.whole
 	w.PlanID = (w.PlanID*31+p.PlanID)&math.MaxInt64 | 1
+	w.TriedID = w.PlanID
 	if w.Hints == nil {
 		w.Hints, w.HintResults = p.Hints, slices.Clone(p.HintResults)
 	}

@@ -76,6 +76,9 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	o.verify("search", whole)
 	logical.Plan.Root = main
 	o.describePlan(logical.Plan)
+	if whole != main {
+		logical.Plan.TriedID = o.triedID(whole)
+	}
 	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(whole))
 	o.verify("postpone", logical.Plan.Root)
 	o.finishAssumptions()

@@ -34,6 +34,8 @@ func (o *optimizer) searchCorrected(tree plan.Node, f *plan.Findings) (whole, ma
 		return o.withLead(tree, whole, f), main
 	case f.Guess || f.Lead > 0:
 		return o.searchCorrected(tree, f.Fallback)
+	case f.IsEmpty():
+		return main, main
 	}
 	if hasLoop(main, false) {
 		main = o.search(tree, f, plan.NestedLoops)
@@ -51,7 +53,7 @@ func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (w
 	}
 	fallback, main := o.searchCorrected(tree, f.Fallback)
 	if fallback == main && o.outlineOf(fallback) == o.outlineOf(corrected) {
-		return fallback, main
+		return main, main
 	}
 	if !f.Guess {
 		main = corrected
@@ -74,6 +76,14 @@ func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.N
 	h.Role = plan.OriginalFirst
 	e := corrected.Estimated()
 	return costed(h, e.Rows, e.Startup, e.Cost)
+}
+
+// triedID returns Hinting.TriedID for a result of searchCorrected.
+func (o *optimizer) triedID(whole plan.Node) int64 {
+	if h, ok := whole.(*plan.Hedge); ok && h.Role == plan.OriginalFirst {
+		return 0
+	}
+	return plan.IDOfOutline(o.outlineOf(whole))
 }
 
 // outlineOf returns the outline of a physical tree, or of the first plan that it runs.

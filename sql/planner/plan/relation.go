@@ -87,16 +87,25 @@ type Hinting struct {
 	// Outline is the list of hints that asks for the scans and joins of this plan. PlanID is its hash, and never 0.
 	Outline string
 	PlanID  int64
+	// TriedID is the PlanID of a guess, if the plan has one, while Outline describes its fallback. It is 0 if the plan
+	// has a lead, and otherwise PlanID.
+	TriedID int64
 	// Hints is nil if the statement has none. Otherwise HintResults has an entry for each.
 	Hints       *hint.Set
 	HintResults []hint.Result
 }
 
-// SetOutline sets Outline and PlanID.
+// SetOutline sets Outline, PlanID and TriedID.
 func (h *Hinting) SetOutline(outline string) {
+	h.Outline, h.PlanID = outline, IDOfOutline(outline)
+	h.TriedID = h.PlanID
+}
+
+// IDOfOutline returns the PlanID for an outline.
+func IDOfOutline(outline string) int64 {
 	hash := fnv.New64a()
 	hash.Write([]byte(outline))
-	h.Outline, h.PlanID = outline, int64(hash.Sum64()>>1|1)
+	return int64(hash.Sum64()>>1 | 1)
 }
 
 // UnfollowedHint returns the first hint that the plan does not follow, or nil.

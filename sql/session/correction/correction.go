@@ -65,16 +65,19 @@ type trial struct {
 	known *plan.Findings
 	// waiting are the plans that have yet to run, and guesses the suppositions that have yet to be added to known.
 	waiting, guesses []*plan.Findings
-	corrections      int
-	settled          bool
+	// tried has the IDs of the plans that have run.
+	tried       []int64
+	corrections int
+	settled     bool
 }
 
 // Execution describes an execution that has ended.
 type Execution struct {
 	// Values is a hash of the statement's constants and parameters.
 	Values uint64
-	// Used is what Findings returned for it, and Outcome what became of that plan.
+	// Used is what Findings returned for it. Plan is the plan.Hinting.TriedID that resulted, and Outcome its outcome.
 	Used    *plan.Findings
+	Plan    int64
 	Outcome plan.Outcome
 	// Found is nil unless the plan was misestimated. Guesses are suppositions that could lead to a better one.
 	Found   *plan.Findings
@@ -93,6 +96,19 @@ func (c *Corrector) Findings(values uint64) *plan.Findings {
 		return t.current
 	}
 	return c.general
+}
+
+// Skip reports whether the findings that Findings has returned are obsolete, because the plan with the given TriedID
+// that they have led to has already been tried for the values.
+func (c *Corrector) Skip(values uint64, f *plan.Findings, id int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	t := c.trialOf(values)
+	if t == nil || f != t.current || f == t.best || !slices.Contains(t.tried, id) {
+		return false
+	}
+	c.advance(t, nil)
+	return true
 }
 
 func (c *Corrector) trialOf(values uint64) *trial {
@@ -125,7 +141,7 @@ func (c *Corrector) Report(e Execution) {
 
 // begin adds a trial for the values of an execution. It displaces one that was not misestimated, if there is one.
 func (c *Corrector) begin(e Execution) *trial {
-	t := &trial{values: e.Values, best: e.Used, bestWork: e.Work, guesses: e.Guesses}
+	t := &trial{values: e.Values, best: e.Used, bestWork: e.Work, guesses: e.Guesses, tried: []int64{e.Plan}}
 	if e.Failed {
 		t.bestWork = math.MaxInt64
 	}
@@ -151,7 +167,7 @@ func (c *Corrector) judgeOriginal(e Execution) {
 		}
 		return
 	}
-	c.advance(c.begin(e), e)
+	c.advance(c.begin(e), e.Found)
 	if c.bad++; c.bad != minBadValues {
 		return
 	}
@@ -175,7 +191,7 @@ func (c *Corrector) judgeGeneral(e Execution) {
 	if e.Outcome == plan.Completed && e.Used.Lead > 0 {
 		t.waiting = append(t.waiting, t.known)
 	}
-	c.advance(t, e)
+	c.advance(t, e.Found)
 
 	lead := max(ExpensiveWork, int64(leadShare*float64(e.Work)))
 	switch hasFailed := e.Found != nil || e.Outcome == plan.Abandoned; {
@@ -183,7 +199,7 @@ func (c *Corrector) judgeGeneral(e Execution) {
 		c.general = nil
 	case hasFailed:
 		c.revisions++
-		c.general = t.known.Within(c.general.Budget, nil).After(max(c.general.Lead, ExpensiveWork))
+		c.general = t.known.Within(max(c.general.Budget, e.Work), nil).After(max(c.general.Lead, ExpensiveWork))
 	case lead > 2*c.general.Lead:
 		c.general = c.general.After(lead)
 	}
@@ -192,28 +208,28 @@ func (c *Corrector) judgeGeneral(e Execution) {
 // judge records the execution of a trial's current plan.
 func (c *Corrector) judge(t *trial, e Execution) {
 	hasCompleted := e.Outcome == plan.Completed && !e.Failed
+	isBetter := hasCompleted && minGain*float64(e.Work) <= float64(t.bestWork)
 	switch {
-	case e.Used == t.best && hasCompleted:
-		t.bestWork = min(t.bestWork, e.Work)
 	case e.Used == t.best:
-	case hasCompleted && e.Used.Guess && guessGain*e.Work <= t.bestWork:
-		// Nothing says that the guess stays true, so it keeps its fallback.
+		t.bestWork = min(t.bestWork, e.Work)
+	case isBetter && e.Used.Guess: // Nothing says that it stays true, so it keeps its fallback.
 		t.best, t.bestWork = e.Used.Within(t.bestWork, t.best), e.Work
 		t.best.Guess = false
-	case hasCompleted && !e.Used.Guess && minGain*float64(e.Work) <= float64(t.bestWork):
+	case isBetter:
 		t.best, t.bestWork, t.guesses = e.Used.With(nil), e.Work, e.Guesses
 	case e.Failed && !e.Used.Guess && e.Found == nil && t.corrections < maxCorrections:
 		t.corrections++ // The error may have another cause, so the plan runs again.
 		return
 	}
-	c.advance(t, e)
+	t.tried = append(t.tried, e.Plan)
+	c.advance(t, e.Found)
 }
 
-// advance chooses the plan that follows an execution in a trial.
-func (c *Corrector) advance(t *trial, e Execution) {
-	if e.Found != nil && t.corrections < maxCorrections {
+// advance chooses the next plan of a trial, given the findings of its last execution, which may be nil.
+func (c *Corrector) advance(t *trial, found *plan.Findings) {
+	if found != nil && t.corrections < maxCorrections {
 		t.corrections++
-		t.known = t.known.With(e.Found)
+		t.known = t.known.With(found)
 		t.waiting = append(t.waiting, t.known)
 	}
 	switch {

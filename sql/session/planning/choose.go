@@ -36,11 +36,9 @@ func (pl *Planner) Choose(generic *Cached, source *Source, values []types.Datum,
 	if err != nil {
 		return nil, err
 	}
-	owner, findings := pl.findingsFor(c, source, values)
-	if findings == nil {
-		return c, nil
-	}
-	return pl.suitable(generic, values, owner, findings, build)
+	return pl.corrected(c, source, values, func(owner *corrector, findings *plan.Findings) (*Cached, error) {
+		return pl.suitable(generic, values, owner, findings, build)
+	})
 }
 
 // suitable returns a plan that suits the values, and was made with the given findings of a corrector. These may be nil.
@@ -81,10 +79,9 @@ func (pl *Planner) PlanToExplain(
 	if err != nil {
 		return nil, err
 	}
-	if _, findings := pl.findingsFor(c, source.Explained(), values); findings != nil {
+	return pl.corrected(c, source.Explained(), values, func(_ *corrector, findings *plan.Findings) (*Cached, error) {
 		return pl.Plan(ctx, &Request{Node: n, Source: source, Types: declared, Values: values, Findings: findings})
-	}
-	return c, nil
+	})
 }
 
 // Findings returns those from which a corrected plan was made, or nil.

@@ -64,14 +64,23 @@ func (pl *Planner) correctorOf(c *Cached, source *Source) *corrector {
 	return found
 }
 
-// findingsFor returns the findings with which an uncorrected plan must be replaced for some values, or nil. A pinned
-// plan is never replaced.
-func (pl *Planner) findingsFor(c *Cached, source *Source, values []types.Datum) (*corrector, *plan.Findings) {
+// corrected returns the plan that replaces an uncorrected one for some values, which may be c itself. build plans the
+// statement with the findings of a corrector. A pinned plan is never replaced.
+func (pl *Planner) corrected(
+	c *Cached, source *Source, values []types.Datum, build func(*corrector, *plan.Findings) (*Cached, error),
+) (*Cached, error) {
 	owner := pl.correctorOf(c, source)
 	if owner == nil || (c.Plan.Hints != nil && c.Plan.Hints.Pin != 0) {
-		return nil, nil
+		return c, nil
 	}
-	return owner, owner.Findings(pl.hashValues(c.Plan, source, values))
+	hash := pl.hashValues(c.Plan, source, values)
+	for findings := owner.Findings(hash); findings != nil; findings = owner.Findings(hash) {
+		other, err := build(owner, findings)
+		if err != nil || !owner.Skip(hash, findings, other.Plan.TriedID) {
+			return other, err
+		}
+	}
+	return c, nil
 }
 
 // hashValues returns a hash of the constants and the parameters of a statement.
@@ -102,7 +111,9 @@ var valueSeed = maphash.MakeSeed()
 // true, asks for new statistics, and lets later executions try another plan. They may also do so if it was expensive.
 func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *exec.Query) (misestimated bool) {
 	owner := c.corrector.Load()
-	e := correction.Execution{Used: c.findings, Outcome: q.Outcome(), Work: q.Work(), Failed: q.Failed()}
+	e := correction.Execution{
+		Used: c.findings, Plan: c.Plan.TriedID, Outcome: q.Outcome(), Work: q.Work(), Failed: q.Failed(),
+	}
 	var unexpected map[catalog.ID]int64
 	isExpensive := e.Work >= correction.ExpensiveWork
 	if isExpensive && source.Statement.Text != "" {
