@@ -86,6 +86,7 @@ func TestCachedPlansSuitTheirValues(t *testing.T) {
 		{"WHERE tenant = $1" + firstTen, "bigint", "1", "2999"},
 		{"WHERE tenant IN (3, $1)" + firstTen, "int", "1", "2999"},
 		{"WHERE tenant = ANY ($1)" + firstTen, "int[]", "{1,3}", "{2997,2999}"},
+		{"WHERE tenant = ANY ($1) OR opened < 3", "int[]", "{1,3}", "{2997,2999}"},
 		{"WHERE tenant = $1 OR tenant = 3" + firstTen, "int", "1", "2999"},
 		{"WHERE tenant > $1" + firstTen, "int", "0", "2990"},
 		{"WHERE tenant > $1 - 5" + firstTen, "int", "0", "2995"},
@@ -333,6 +334,7 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 	for query, gains := range map[string]bool{
 		"SELECT id FROM sale WHERE amount < 50 ORDER BY at LIMIT 10":                                       true,
 		"SELECT (SELECT closed FROM shop WHERE id = shop) FROM sale WHERE amount < 50 ORDER BY at LIMIT 9": true,
+		"SELECT min(at) FROM sale WHERE amount < 3":                                                        true,
 		"SELECT sum(amount) FROM sale JOIN shop ON shop.id = shop WHERE closed":                            true,
 		"SELECT at FROM sale WHERE amount < 50 ORDER BY at DESC LIMIT 10":                                  false,
 		"SELECT id FROM sale WHERE amount < 50 AND random() < 2 ORDER BY at LIMIT 10":                      false,

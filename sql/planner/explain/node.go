@@ -220,40 +220,34 @@ func canFilter(n plan.Node) bool {
 	return true
 }
 
-// combinedScans returns the scans of the index union or intersection below an IndexJoin, or nil if it has another kind
+// combinedScans returns the arms of the index union or intersection below an IndexJoin, or nil if it has another kind
 // of input.
-func combinedScans(v *plan.IndexJoin) []*plan.Scan {
-	var scans []*plan.Scan
-	ok := true
-	var walk func(plan.Node)
-	walk = func(n plan.Node) {
-		switch x := n.(type) {
-		case *plan.Scan:
-			scans = append(scans, x)
-		case *plan.SetOperation:
-			walk(x.Left)
-			walk(x.Right)
-		default:
-			ok = false
-		}
-	}
+func combinedScans(v *plan.IndexJoin) []plan.Node {
 	switch x := v.Input.(type) {
 	case *plan.DistinctRows:
-		walk(x.Input)
+		return armsOf(x.Input)
 	case *plan.Join:
-		walk(x.Left)
-		walk(x.Right)
-	default:
-		return nil
+		if isScan(x.Left) && isScan(x.Right) {
+			return x.Inputs()
+		}
 	}
-	if !ok {
-		return nil
+	return nil
+}
+
+func armsOf(n plan.Node) []plan.Node {
+	if union, ok := n.(*plan.SetOperation); ok {
+		return append(armsOf(union.Left), armsOf(union.Right)...)
 	}
-	return scans
+	return []plan.Node{n}
+}
+
+func isScan(n plan.Node) bool {
+	_, ok := n.(*plan.Scan)
+	return ok
 }
 
 // combinedNode describes an index union or intersection as PostgreSQL's bitmap scans.
-func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []*plan.Scan) {
+func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []plan.Node) {
 	x.kind, x.relation = "Bitmap Heap Scan", v.Table.Name
 	x.title = "Bitmap Heap Scan on " + e.table(v.Table, v.Columns)
 	e.addFilter(x, v.Columns, v.Filter)
@@ -261,9 +255,11 @@ func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []*plan.
 	if _, join := v.Input.(*plan.Join); join {
 		both.kind, both.title = "BitmapAnd", "BitmapAnd"
 	}
-	for _, s := range scans {
-		one := e.node(s)
-		one.kind, one.title = "Bitmap Index Scan", "Bitmap Index Scan on "+types.QuoteIdentifier(s.Index.Name)
+	for _, arm := range scans {
+		one := e.node(arm)
+		if s, ok := arm.(*plan.Scan); ok {
+			one.kind, one.title = "Bitmap Index Scan", "Bitmap Index Scan on "+types.QuoteIdentifier(s.Index.Name)
+		}
 		both.children = append(both.children, one)
 	}
 	if len(scans) == 1 {

@@ -462,18 +462,26 @@ func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched,
 	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*each)
 }
 
-// addArrayLookups adds candidates for column = ANY (array) where the array is unknown during planning, for example a
-// parameter. They look up the array's distinct elements in an index.
+// arrayOfKeys returns a condition of a scan if it has the form column = ANY (array), where an index begins with the
+// column and the array is unknown during planning. Otherwise it returns nil.
+func (o *optimizer) arrayOfKeys(scan *plan.Scan, condition plan.Scalar) *plan.AnyAll {
+	x, ok := condition.(*plan.AnyAll)
+	if !ok || x.All || !x.Operator.IsEquality() {
+		return nil
+	}
+	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
+	if _, constant := x.Array.(*plan.Constant); constant || !o.usableValue(x.Array, own) ||
+		!o.indexBeginsWith(scan, x.Left) {
+		return nil
+	}
+	return x
+}
+
+// addArrayLookups adds candidates for each arrayOfKeys, such as a parameter. They look up its distinct elements.
 func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
-	var own plan.ColumnSet
 	for i, f := range scan.Filter {
-		x, ok := f.(*plan.AnyAll)
-		if !ok || x.All || !x.Operator.IsEquality() {
-			continue
-		}
-		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
-		if _, constant := x.Array.(*plan.Constant); constant || !o.usableValue(x.Array, own) ||
-			!o.indexBeginsWith(scan, x.Left) {
+		x := o.arrayOfKeys(scan, f)
+		if x == nil {
 			continue
 		}
 		unnest, err := types.ResolveFunction("unnest", []*types.T{x.Array.Type()}, nil, false)

@@ -33,7 +33,8 @@ func (o *optimizer) searchConditions(scan *plan.Scan, arm, shared []plan.Scalar)
 		return o.pathFor(scan, ix, conditions, o.constraintsOf(scan.Columns, conditions))
 	}
 	narrows := func(ix *catalog.Index) bool { return ix.Predicate != 0 || pathBy(ix, arm).columns > 0 }
-	if slices.ContainsFunc(o.indexesFor(scan, arm), narrows) || o.searchFor(scan, arm, arm) != nil {
+	hasKeys := slices.ContainsFunc(arm, func(c plan.Scalar) bool { return o.arrayOfKeys(scan, c) != nil })
+	if hasKeys || slices.ContainsFunc(o.indexesFor(scan, arm), narrows) || o.searchFor(scan, arm, arm) != nil {
 		lists = append(lists, arm)
 	}
 	if len(shared) == 0 {

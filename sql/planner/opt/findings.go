@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -122,20 +123,20 @@ func GuessesAbout(p *plan.Plan, nodes []plan.Observed, rows int64) (guesses []*p
 		return nil
 	}
 	var largest, joined plan.Observed // the scan with the most work, and the topmost join above it
-	var limits []*plan.Limit
+	var cut plan.RelationSet
 	for _, n := range nodes {
 		if n.Work > largest.Work {
 			largest = n
 		}
-		if x, ok := n.Node.(*plan.Limit); ok && x.Count != nil {
-			limits = append(limits, x)
+		if needsFirstRows(n.Node) {
+			cut |= relationsOf(n.Node)
 		}
 	}
 	if largest.Node == nil || !isRepeatable(p.Root) {
 		return nil
 	}
 	own := relationsOf(largest.Node)
-	if slices.ContainsFunc(limits, func(x *plan.Limit) bool { return relationsOf(x)&own != 0 }) {
+	if cut&own != 0 {
 		guesses = append(guesses, &plan.Findings{EarlyMatches: true, Guess: true})
 	}
 	widest := own
@@ -149,6 +150,19 @@ func GuessesAbout(p *plan.Plan, nodes []plan.Observed, rows int64) (guesses []*p
 		guesses = append(guesses, &plan.Findings{Costs: costs, Guess: true})
 	}
 	return guesses
+}
+
+// needsFirstRows reports whether a node could do with the first rows of its input in some order.
+func needsFirstRows(n plan.Node) bool {
+	switch x := n.(type) {
+	case *plan.Limit:
+		return x.Count != nil
+	case *plan.Aggregate:
+		return len(x.GroupBy) == 0 && !slices.ContainsFunc(x.Aggregates, func(a plan.AggregateItem) bool {
+			return a.Function.Meaning != types.Min && a.Function.Meaning != types.Max
+		})
+	}
+	return false
 }
 
 // expectsEarlyMatches reports whether the search is under Findings.EarlyMatches.
