@@ -20,15 +20,22 @@ func (o *optimizer) columnPair(c plan.Scalar) (a, b plan.ColumnID, ok bool) {
 	return a, b, a != 0 && b != 0
 }
 
-// tableColumn returns the table column that s refers to, ignoring a cast, or 0 if s is anything else.
+// tableColumn returns the table column that s refers to, ignoring a cast that keeps its values distinct, or 0 if s is
+// anything else.
 func (o *optimizer) tableColumn(s plan.Scalar) plan.ColumnID {
-	if c, ok := s.(*plan.Cast); ok {
+	if c, ok := s.(*plan.Cast); ok && !mergesValues(c.Input.Type(), c.Cast.To) {
 		s = c.Input
 	}
 	if v, ok := s.(*plan.Variable); ok && o.logical.Tables[o.Metadata[v.ID-1].Table] != nil {
 		return v.ID
 	}
 	return 0
+}
+
+// mergesValues reports whether a cast usually gives many values the same result, as that of a timestamp to a date does.
+func mergesValues(from, to *types.T) bool {
+	isTimestamp := from.OID == types.TimestampOID || from.OID == types.TimestampTZOID
+	return to.OID == types.BooleanOID || (isTimestamp && to.OID == types.DateOID)
 }
 
 // equijoinSelectivity estimates the fraction of the cross product in which each pair of columns is equal.
