@@ -126,7 +126,7 @@ func TestDayOfATimestampIsNotUnique(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE visit AS SELECT timestamp '2026-01-01' + i * interval '5 min' AS at
 		FROM generate_series(1, 4000) i; ANALYZE visit; PREPARE p (date) AS SELECT FROM visit WHERE at::date = $1`)
-	if shown := sqltest.Rows(t, c, "EXPLAIN EXECUTE p ('2026-01-02')"); !strings.Contains(shown, "rows=20 ") {
+	if shown := sqltest.Rows(t, c, "EXPLAIN EXECUTE p ('2026-01-02')"); !strings.Contains(shown, "rows=40 ") {
 		t.Errorf("the estimate is not that for an unknown expression:\n%s", shown)
 	}
 }

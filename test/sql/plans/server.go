@@ -219,7 +219,17 @@ func (s *server) execute(q *query, parameters []string) (rows []string, finished
 	return lines(result), true
 }
 
-// explain returns the plan for the final constants of a query.
+// explain returns the plan for the final constants of a query. Parameters remain parameters.
 func (s *server) explain(q *query) string {
-	return strings.Join(s.rows("EXPLAIN "+q.with(q.executions[len(q.executions)-1])), "\n")
+	final := q.executions[len(q.executions)-1]
+	if q.way == asText || len(final) == 0 {
+		return strings.Join(s.rows("EXPLAIN ANALYZE "+q.with(final)), "\n")
+	}
+	defer s.rows("DEALLOCATE shown")
+	s.rows("PREPARE shown AS " + q.sql)
+	literals := make([]string, len(final))
+	for i, p := range final {
+		literals[i] = literal(p)
+	}
+	return strings.Join(s.rows("EXPLAIN ANALYZE EXECUTE shown("+strings.Join(literals, ", ")+")"), "\n")
 }
