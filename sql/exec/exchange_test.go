@@ -200,6 +200,28 @@ func TestExchangeOfSets(t *testing.T) {
 	}
 }
 
+// TestExchangeOfLookupRanges checks that the bounds of a lookup join reach the other nodes.
+func TestExchangeOfLookupRanges(t *testing.T) {
+	c := newTestCluster(t, 0)
+	if err := c.createTable("pairs\nid int4 not null\nk int4\nv int4\nindex by_both k,v"); err != nil {
+		t.Fatal(err)
+	}
+	c.alone("insert into pairs select i, i / 10 * 10 + 1, i % 10 from generate_series(1, 1500) i")
+	var shipped atomic.Bool
+	c.before = func(_ context.Context, _ kvpb.NodeID, m *message) error {
+		hasRange := func(o stageOperator) bool { return o.Low != nil && o.High != nil }
+		if m.Run != nil && slices.ContainsFunc(m.Run.Operators, hasRange) {
+			shipped.Store(true)
+		}
+		return nil
+	}
+	const query = "select count(*), sum(p.v) from indexed i join pairs p on p.k = i.k " +
+		"where i.id % 1300 = 1 and p.v > 3 and p.v <= 6"
+	if want, got := c.alone(query), c.distributed(query); got != want || !shipped.Load() {
+		t.Errorf("got %s, want %s; sent to other nodes: %v", got, want, shipped.Load())
+	}
+}
+
 // TestExchange compares distributed queries with those of a single node, with and without spilling.
 func TestExchange(t *testing.T) {
 	tier.Integration(t)
