@@ -34,9 +34,23 @@ type hedge struct {
 // errOverBudget makes a hedge abandon its first input.
 var errOverBudget = errors.New("the plan has read more than its budget")
 
-// lookupPairs is the cost of a lookup, in pairs that a scan reads. One such pair costs as much as rowsPerPair rows that
-// come from the scan cache, or candidates of a join.
-const lookupPairs, rowsPerPair = 10, 8
+// lookupPairs is the cost of a lookup, in pairs that a scan reads. One such pair costs as much as so many rows from the
+// scan cache, candidates of a join, and rows that are sorted.
+const lookupPairs, cachedPerPair, joinedPerPair, sortedPerPair = 10, 8, 4, 2
+
+// workOn adds the work of an operator other than a scan to Query.Work, and to the hedge that contains it, which may be
+// nil. It returns errOverBudget if the operator must not do that work.
+func (rt *runtime) workOn(h *hedge, work int) error {
+	if work == 0 {
+		return nil
+	}
+	if h.isOverBudget() {
+		return errOverBudget
+	}
+	rt.work.Add(int64(work))
+	h.spend(0, int64(work))
+	return nil
+}
 
 // outcomes has the outcome of a correction if the first or the second input of a hedge yields the result.
 var outcomes = [...][2]plan.Outcome{

@@ -249,12 +249,8 @@ func (p *joinOutput) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil
 	}
-	if work := int64(p.n / rowsPerPair); work > 0 {
-		if p.hedged.isOverBudget() {
-			return nil, errOverBudget
-		}
-		p.pace.rt.work.Add(work)
-		p.hedged.spend(0, work)
+	if err := p.pace.rt.workOn(p.hedged, p.n/joinedPerPair); err != nil {
+		return nil, err
 	}
 	prepareVectors(p.left, p.n)
 	if p.store != nil {

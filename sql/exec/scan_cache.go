@@ -491,7 +491,7 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, 
 
 // countCached counts entries as read.
 func (f *fetcher) countCached(r segmentRange) {
-	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/rowsPerPair)
+	f.countPairs(int64(r.end-r.first), 1+int64(r.end-r.first)/cachedPerPair)
 	if f.rt.env.Statistics {
 		f.stats().bytes.Add(int64(r.Bytes(r.first, r.end)))
 	}

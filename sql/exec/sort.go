@@ -13,6 +13,7 @@ import (
 // sorter executes plan.Sort, with an optional limit. If the input is already sorted by a prefix of the keys, it sorts
 // each group of rows with an equal prefix separately (incremental sort).
 type sorter struct {
+	hedged *hedge // the hedge whose budget the rows count against, or nil
 	*rowSorter
 	input  Operator
 	above  *rowLimit // a LIMIT whose count was unknown during planning, or nil
@@ -41,7 +42,7 @@ func (b *builder) sort(n *plan.Sort) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	out := &sorter{rowSorter: newRowSorter(b.rt, s.types(), keys[n.Presorted:], n.Limit), input: op}
+	out := &sorter{hedged: b.hedged, rowSorter: newRowSorter(b.rt, s.types(), keys[n.Presorted:], n.Limit), input: op}
 	if n.Presorted > 0 {
 		var prefix schema
 		for _, k := range keys[:n.Presorted] {
@@ -112,6 +113,9 @@ func (s *sorter) fill(ctx context.Context) error {
 			if b == nil {
 				s.end = true
 				break
+			}
+			if err := s.rt.workOn(s.hedged, b.Length/sortedPerPair); err != nil {
+				return err
 			}
 			s.batch, s.at = b, 0
 		}

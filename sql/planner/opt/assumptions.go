@@ -184,9 +184,13 @@ func (o *optimizer) limitOf(x *plan.Limit, input float64) float64 {
 	})
 }
 
+// strictCost is the cost from which a plan takes several times as long as making it.
+const strictCost = 10_000
+
 // finishAssumptions stores the assumptions about rows in the plan, except those that are not worth checking.
 func (o *optimizer) finishAssumptions() {
 	assumptions := &o.logical.Plan.Assumptions
+	assumptions.Strict = o.logical.Plan.Root.Estimated().Cost >= strictCost
 	for _, a := range o.assumed {
 		_, isSampled := a.operand.(*plan.Call)
 		if a.column != 0 {

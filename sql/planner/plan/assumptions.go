@@ -15,6 +15,8 @@ type Assumptions struct {
 	Values []AssumedValue
 	// Rows lists the estimates that depend on parameters. The plan may be slow if one of them is far off.
 	Rows []AssumedRows
+	// Strict is set if the plan costs so much more than planning that it is reused only for nearly equal estimates.
+	Strict bool
 }
 
 // AssumedValue is the value of the parameter with the index Parameter, which counts from 1.
@@ -33,8 +35,9 @@ type AssumedRows struct {
 }
 
 // Two numbers of rows are similar if they differ by at most similarFactor after similarSlack has been added to both.
-// Only one estimate of a plan may differ by more than closeFactor, because their errors multiply.
-const similarFactor, closeFactor, similarSlack = 3, 2, 8
+// Only one estimate of a plan may differ by more than closeFactor, because their errors multiply. Under Strict,
+// none may differ by more than strictFactor.
+const similarFactor, closeFactor, strictFactor, similarSlack = 3, 2, 1.5, 8
 
 // SimilarRows reports whether a plan for a rows is about as good for b rows.
 func SimilarRows(a, b float64) bool { return isWithin(similarFactor, a, b) }
@@ -53,13 +56,16 @@ func (a *Assumptions) Hold(c *types.Context, values []types.Datum) bool {
 			return false
 		}
 	}
-	loose := 0
+	loose, most := 0, float64(similarFactor)
+	if a.Strict {
+		most = strictFactor
+	}
 	for _, assumed := range a.Rows {
 		rows := assumed.Estimate(c, values)
 		if !isWithin(closeFactor, assumed.Rows, rows) {
 			loose++
 		}
-		if loose > 1 || !SimilarRows(assumed.Rows, rows) {
+		if loose > 1 || !isWithin(most, assumed.Rows, rows) {
 			return false
 		}
 	}
@@ -82,6 +88,6 @@ func (a *Assumptions) CanHold() bool {
 
 // Add adds the assumptions of another plan with the same parameters.
 func (a *Assumptions) Add(other *Assumptions) {
-	a.NeedsValues = a.NeedsValues || other.NeedsValues
+	a.NeedsValues, a.Strict = a.NeedsValues || other.NeedsValues, a.Strict || other.Strict
 	a.Values, a.Rows = append(a.Values, other.Values...), append(a.Rows, other.Rows...)
 }

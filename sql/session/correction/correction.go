@@ -26,7 +26,7 @@ const (
 	maxCorrections, maxGuesses = 3, 16
 	// minGain is how many times less work a plan must do to replace the best one so far. A guess is abandoned unless it
 	// does guessGain times less.
-	minGain, guessGain = 1.5, 4
+	minGain, guessGain = 1.5, 2
 	// budgetFactor is how many times the work of the original plan a correction for all values may do.
 	budgetFactor = 2
 	// leadShare is the part of the work of such a correction that the original plan may do before it.
