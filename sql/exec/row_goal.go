@@ -69,7 +69,10 @@ func (g rowGoal) neededAt(perRow float64) int64 {
 // atFirst returns how many of the needed entries or rows to read at once. Beyond a usual first page the estimate is not
 // trusted, because the matches may well come first.
 func (g rowGoal) atFirst(needed int64) int64 {
-	return min(needed, max(firstPageRows, g.neededAt(1)))
+	if needed <= firstPageRows {
+		return needed
+	}
+	return min(needed, max(minGoalRows, g.neededAt(1)))
 }
 
 // after returns how many rows to process next, after some that have not satisfied the limit. wantedAtFirst is the
