@@ -163,8 +163,8 @@ func (b *binder) updateOf(
 	return out, nil
 }
 
-// sharedSubqueries returns an item for each volatile subquery of SET (a, b) = (SELECT …), and rewrites set to use the
-// items, because all columns must come from the same evaluation.
+// sharedSubqueries returns an item for each subquery of SET (a, b) = (SELECT …), and rewrites set to use the items,
+// so that all columns come from one evaluation.
 func (b *binder) sharedSubqueries(set []plan.ColumnValue) (items []plan.Item) {
 	shared := map[plan.ColumnID]plan.ColumnID{} // by the subquery's result column, which its copies have too
 	for i := range set {
@@ -173,7 +173,7 @@ func (b *binder) sharedSubqueries(set []plan.ColumnValue) (items []plan.Item) {
 			if !ok {
 				return nil
 			}
-			if !q.Spread || !plan.IsVolatile(q) {
+			if !q.Spread {
 				return q
 			}
 			if shared[q.Columns[0]] == 0 {

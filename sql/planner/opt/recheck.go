@@ -55,8 +55,8 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 		locked = r.add(x.Input, nulls)
 		r.addConditions(x.Conditions, locked, nulls)
 	case *plan.Project:
+		first := len(r.Steps)
 		locked = r.add(x.Input, nulls)
-		x.Keep = plan.UniqueIDs(x.Input.Output()) // The steps below may need columns that add has introduced.
 		var step plan.RecheckStep
 		for _, item := range x.Items {
 			if r.mustRepeat(item.Value, locked) {
@@ -65,6 +65,11 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 			}
 		}
 		r.Steps = append(r.Steps, step)
+		// The steps may need any column of the input. Keeping those without a reason would prevent rewrites that
+		// other isolation levels have, so that an outline would not apply to all.
+		if locked || slices.ContainsFunc(r.Steps[first:], hasWork) {
+			x.Keep = plan.UniqueIDs(x.Input.Output())
+		}
 	case *plan.Values:
 		var step plan.RecheckStep
 		for i := 0; len(x.Rows) == 1 && i < len(x.Columns); i++ {
@@ -89,6 +94,8 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 	}
 	return locked
 }
+
+func hasWork(s plan.RecheckStep) bool { return len(s.Items)+len(s.Conditions) > 0 }
 
 func (r *recheckBuilder) yieldsLocked(n plan.Node) bool {
 	return slices.ContainsFunc(n.Output(), r.keys.Has)
@@ -363,7 +370,7 @@ func pruneRecheck(n *plan.LockRows, needed plan.ColumnSet) plan.ColumnSet {
 			plan.AddColumns(&used, item.Value)
 		}
 		used.Union(plan.ColumnsOf(step.Conditions...))
-		if len(step.Items)+len(step.Conditions) > 0 {
+		if hasWork(step) {
 			r.Steps = append(r.Steps, step)
 			if step.Branch != 0 {
 				used.Add(step.Branch)
