@@ -35,7 +35,10 @@ func (k flatKey) compare(o flatKey) int {
 	if k.high != o.high {
 		return int(int64(k.high - o.high))
 	}
-	return cmp.Or(strings.Compare(k.name, o.name), cmp.Compare(k.low, o.low))
+	if k.name != o.name {
+		return strings.Compare(k.name, o.name)
+	}
+	return cmp.Compare(k.low, o.low)
 }
 
 // cowKey is the key of a cowMap. unflatten is the inverse of flatten, and ignores its receiver.

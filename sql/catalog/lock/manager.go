@@ -231,6 +231,9 @@ func (m *Manager) Transfer(ctx context.Context) (complete bool) {
 			all = append(all, t)
 		}
 	})
+	if len(all) == 1 { // This is the usual case, in which a schema change transfers its own lock.
+		return all[0].run(ctx)
+	}
 	running := make(chan struct{}, transferConcurrency)
 	var done sync.WaitGroup
 	var failed atomic.Bool

@@ -15,6 +15,8 @@ import (
 type binder struct {
 	// builtInCastsOnly is set while a cast in stored SQL is applied.
 	builtInCastsOnly bool
+	// withoutCasts is a context that has no user-defined casts, which spares each coercion a lookup.
+	withoutCasts *Context
 	plan.Builder
 	// validatedOnly omits the domain constraints that are NOT VALID.
 	validatedOnly bool

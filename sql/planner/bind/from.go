@@ -294,7 +294,10 @@ func (b *binder) schemaName(r catalog.Relation, written string) string {
 // also those that a schema change has made visible only to writes.
 func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
-	columns := make([]plan.TableColumn, 0, len(t.Columns))
+	system := b.systemColumnsOf(t)
+	most := len(t.Columns) + len(system)
+	columns := make([]plan.TableColumn, 0, most)
+	r.columns, b.Metadata = make([]relationColumn, 0, most), slices.Grow(b.Metadata, most)
 	collation := b.collationIn(t)
 	add := func(c *catalog.Column) {
 		id := b.newColumn(c.Name, c.Type.OrCollation(collation), columnLabel{scope: s, relation: name, column: c.Name})
@@ -314,7 +317,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 			add(c)
 		}
 	}
-	for _, c := range b.systemColumnsOf(t) {
+	for _, c := range system {
 		add(c)
 	}
 	if stored && (t.MayHaveLargeValues() || t.Hierarchy != nil) {

@@ -18,11 +18,14 @@ import (
 
 // definedCasts returns the user-defined casts that may apply. As in PostgreSQL, those from or to a domain never do.
 func (b *binder) definedCasts() []*catalog.Cast {
-	if b.builtInCastsOnly || b.c.Resolver == nil || (b.stored == nil && b.c.Seal.IsOwnSQL()) {
+	if b.builtInCastsOnly || b.c.Resolver == nil || b.c == b.withoutCasts || (b.stored == nil && b.c.Seal.IsOwnSQL()) {
 		return nil
 	}
 	// The lookup of casts reads only the cache, and cannot fail.
 	all, _ := catalog.DefinitionsNamed[*catalog.Cast](b.ctx, b.c.Resolver, catalog.Name{Object: catalog.CastName})
+	if len(all) == 0 {
+		b.withoutCasts = b.c
+	}
 	return slices.DeleteFunc(all, func(f *catalog.Cast) bool {
 		from, to := f.Source, f.Target
 		if cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 {

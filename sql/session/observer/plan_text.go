@@ -20,7 +20,9 @@ import (
 // keeps the estimates, and the numbers of subplans and parameters.
 func withoutConstants(text string) string {
 	const digits = "0123456789"
+	isPlain := func(r rune) bool { return r > '9' || r == ' ' }
 	var b strings.Builder
+	b.Grow(len(text))
 	for at := 0; at < len(text); {
 		rest, length, replacement := text[at:], 1, ""
 		switch c := rest[0]; {
@@ -37,6 +39,8 @@ func withoutConstants(text string) string {
 				!strings.HasSuffix(before, "Plan ") {
 				replacement = "?"
 			}
+		default:
+			length += len(rest[1:]) - len(strings.TrimLeftFunc(rest[1:], isPlain))
 		}
 		b.WriteString(cmp.Or(replacement, rest[:length]))
 		at += length
