@@ -372,7 +372,11 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 			common = Text.WithCollation(&Collation{conflicting: []*Collation{common.Collation, t.Collation}}, false)
 		}
 	}
-	if standard != nil && slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil }) {
+	hasName := slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil })
+	switch {
+	case hasName && common.Collation != nil: // A name has the implicit collation C, which may conflict with that.
+		return r.commonCollation([]*T{common, Name.WithCollation(CCollation, false)})
+	case hasName && standard != nil:
 		standard = CCollation
 	}
 	return common.OrCollation(standard), nil

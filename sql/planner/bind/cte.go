@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pghash"
 )
 
 // cteScope is a linked list of the CTEs that are in scope, innermost first.
@@ -23,6 +24,8 @@ type boundCTE struct {
 	state   bindingState
 	columns []queryColumn
 	cte     plan.WithQuery
+	// unhashable is set for a recursive UNION without ALL if PostgreSQL cannot hash one of its columns.
+	unhashable bool
 	// visibleCTEs and scope are the environment of the CTE's query, for binding it again under NOT MATERIALIZED.
 	visibleCTEs *cteScope
 	scope       *scope
@@ -125,6 +128,11 @@ func (b *binder) withCTEs(s *scope, w *parser.With, body func() (*query, error))
 		t.cte.Inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways &&
 			!plan.NodeIsVolatile(t.cte.Query)
 		t.cte.Unused = t.references == 0 && !t.writes
+		// In PostgreSQL this is an error of the planner, so a view can still be defined.
+		if t.unhashable && !t.cte.Unused && b.trace == nil && !b.c.DescribeOnly {
+			return nil, pgerror.New(pgerror.FeatureNotSupported, "could not implement recursive UNION").
+				WithDetail("All column datatypes must be hashable.")
+		}
 	}
 	q.node = node
 	return q, nil
@@ -365,7 +373,7 @@ func (b *binder) recursiveUnion(
 				i+1, ts[i].String(), t.String()).
 				WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
-		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.LooseCoercion {
+		if overall := b.overridingCollation(ts[i], left.node, r); overall != nil && !union.LooseCoercion {
 			return nil, b.fail(l.position, pgerror.CollationMismatch,
 				"recursive query %q column %d has collation %q in non-recursive term but collation %q overall",
 				bound.parsed.Name, i+1, ts[i].Collation, overall).
@@ -376,6 +384,10 @@ func (b *binder) recursiveUnion(
 		b.implyOrdering(ts[i], false)
 		if err := b.comparable(ts[i], left.columns[i].position); err != nil {
 			return nil, err
+		}
+		// The error of Check is about the hash values, which do not matter here.
+		if unhashable, _ := pghash.Check(ts[i]); unhashable != nil && !union.LooseCoercion && !isRecord(ts[i]) {
+			bound.unhashable = true
 		}
 	}
 	if err := b.convertColumns(right, ts); err != nil {
@@ -393,19 +405,36 @@ func (b *binder) recursiveUnion(
 	return out, nil
 }
 
+// isRecord reports whether t is record or an array of it, which PostgreSQL assumes to be hashable.
+func isRecord(t *types.T) bool {
+	return t.OID == types.RecordOID || (t.Elem != nil && t.Elem.OID == types.RecordOID)
+}
+
 // overridingCollation returns the collation of a column in the recursive term if that overrides the collation of the
 // non-recursive term. Otherwise it returns nil.
-func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
-	c := b.TypeOf(step.id).Collation
-	explicit := step.value != nil && step.value.Type().ExplicitCollation
-	overrides := explicit
-	if initial.Collation.IsDefault() {
-		overrides = c.IsLinguistic()
+func (b *binder) overridingCollation(initial *types.T, term plan.Node, step *queryColumn) *types.Collation {
+	t := b.TypeOf(step.id)
+	c := t.Collation
+	if c == nil && b.Collation != nil && t.IsCollatable() && t.CollationOID() != types.DefaultCollationOID {
+		c = types.CCollation // It is a name.
 	}
-	if c != initial.Collation && overrides {
+	overrides := step.value != nil && step.value.Type().ExplicitCollation
+	if initial.CollationOID() == types.DefaultCollationOID {
+		overrides = !c.IsDefault() && c.Conflict() == nil && (c != types.CCollation || !b.mayHaveLostC(term))
+	}
+	if overrides && t.WithCollation(c, false).CollationOID() != initial.CollationOID() {
 		return c
 	}
 	return nil
+}
+
+// mayHaveLostC reports whether a string in a query may have been computed from a name. In a database with the locale C,
+// it then has the default collation, but in PostgreSQL it has "C".
+func (b *binder) mayHaveLostC(n plan.Node) bool {
+	isName := func(s plan.Scalar) bool { return s.Type().OID == types.NameOID }
+	usesName := plan.AnyNodeScalar(n, func(s plan.Scalar) bool { return plan.AnyScalar(s, isName) })
+	hasName := slices.ContainsFunc(b.Metadata, func(m plan.ColumnMetadata) bool { return m.Type.OID == types.NameOID })
+	return b.Collation == nil && (usesName || hasName)
 }
 
 // cteReference binds a reference to a CTE in FROM.

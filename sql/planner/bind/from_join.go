@@ -122,6 +122,7 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 			if !r.columnsVisible {
 				continue
 			}
+			whole.columns = slices.Grow(whole.columns, len(r.columns))
 			for _, c := range r.columns {
 				if !isMerged(c.name) && !c.isSystem() {
 					whole.columns = append(whole.columns, c)
@@ -165,9 +166,9 @@ func (b *binder) asMergedColumn(side plan.Scalar, t *types.T) (plan.Scalar, erro
 		t = b.castResult(side, t)
 	}
 	x, err := b.mustCoerce(side, t, types.ImplicitCast, parser.NoPosition)
-	// A modifier or a domain of one side matters only to a table that is created from the result. Elsewhere, a cast
-	// that drops it would hide the column from its indexes.
-	if err != nil || hasExactly(x, t) || !b.c.NewTable {
+	// A modifier of one side matters only to a table that is created from the result. Elsewhere, a cast that drops it
+	// would hide the column from its indexes.
+	if err != nil || hasExactly(x, t) || (!b.c.NewTable && x.Type().Domain == t.Domain) {
 		return x, err
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)

@@ -305,3 +305,22 @@ SELECT * FROM j1 x WHERE EXISTS (SELECT 1 FROM j2 WHERE j2.i = x.i) AND x.i NOT 
 --> i | j | t
 --> 1 | 4 | one
 --> 5 | 0 | five
+-- The column of USING has a domain only if both sides have it.
+CREATE DOMAIN shelf_number AS int;
+--> CREATE DOMAIN
+CREATE TABLE numbered_shelves (shelf shelf_number PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO numbered_shelves VALUES (1);
+--> INSERT 0 1
+SELECT pg_typeof(shelf) FROM numbered_shelves LEFT JOIN (VALUES (1)) v (shelf) USING (shelf) WHERE shelf = 1;
+--> pg_typeof
+--> integer
+SELECT pg_typeof(shelf) FROM (SELECT * FROM (VALUES (1)) v (shelf) RIGHT JOIN numbered_shelves USING (shelf)) s;
+--> pg_typeof
+--> integer
+SELECT pg_typeof(shelf) FROM numbered_shelves a LEFT JOIN numbered_shelves b USING (shelf) GROUP BY shelf;
+--> pg_typeof
+--> shelf_number
+SELECT shelf FROM numbered_shelves LEFT JOIN (VALUES (1)) v (shelf) USING (shelf) GROUP BY numbered_shelves.shelf;
+--> shelf
+--> 1

@@ -41,9 +41,6 @@ var (
 	DependsOnWay   = Exemption{5, "PostgreSQL itself has another outcome in this way of execution"}
 )
 
-// RefusedRecursion applies to the statements of that generator too.
-var RefusedRecursion = Exemption{0.5, "Cairn accepts more types and collations in a recursive UNION (differences.md)"}
-
 // These apply to the statements of the generator types.
 var MoneyOverflow = Exemption{0.5, "PostgreSQL reports the processor's exception if a division of money overflows"}
 

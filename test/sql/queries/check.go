@@ -194,9 +194,6 @@ func (c *checker) expected(st statement) (want result, columnTypes []string, usa
 		c.tally.Apply(exemption.PostgresFault, want.message)
 	case strings.HasPrefix(want.message, "FULL JOIN is only supported"):
 		c.tally.Apply(exemption.FullJoin, "")
-	case want.message == "could not implement recursive UNION",
-		strings.HasSuffix(want.message, `collation "default" in non-recursive term but collation "C" overall`):
-		c.tally.Apply(exemption.RefusedRecursion, want.message)
 	case len(want.rows) > maxRows:
 		c.tally.Apply(exemption.TooManyRows, "")
 	default:
