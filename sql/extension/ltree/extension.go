@@ -15,7 +15,7 @@ var tables embed.FS
 var (
 	pathType = types.NewBaseType(types.BaseType{
 		OID: 14400, Name: "ltree", Binary: types.BinaryVersionedText, ArgumentCost: types.Cost{PerByte: 16},
-		Order: &types.Order{Compare: Compare, Key: Key, FromKey: FromKey},
+		Order: &types.Order{Compare: Compare, Key: Key, FromKey: FromKey}, Hash: types.UnsupportedHash,
 		Input: func(_ *types.Context, _ *types.T, text string) (types.Datum, error) {
 			return types.String(text), Check(text)
 		},

@@ -24,8 +24,6 @@ type boundCTE struct {
 	state   bindingState
 	columns []queryColumn
 	cte     plan.WithQuery
-	// unhashable is set for a recursive UNION without ALL if PostgreSQL cannot hash one of its columns.
-	unhashable bool
 	// visibleCTEs and scope are the environment of the CTE's query, for binding it again under NOT MATERIALIZED.
 	visibleCTEs *cteScope
 	scope       *scope
@@ -128,11 +126,6 @@ func (b *binder) withCTEs(s *scope, w *parser.With, body func() (*query, error))
 		t.cte.Inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways &&
 			!plan.NodeIsVolatile(t.cte.Query)
 		t.cte.Unused = t.references == 0 && !t.writes
-		// In PostgreSQL this is an error of the planner, so a view can still be defined.
-		if t.unhashable && !t.cte.Unused && b.trace == nil && !b.c.DescribeOnly {
-			return nil, pgerror.New(pgerror.FeatureNotSupported, "could not implement recursive UNION").
-				WithDetail("All column datatypes must be hashable.")
-		}
 	}
 	q.node = node
 	return q, nil
@@ -385,15 +378,12 @@ func (b *binder) recursiveUnion(
 		if err := b.comparable(ts[i], left.columns[i].position); err != nil {
 			return nil, err
 		}
-		// The error of Check is about the hash values, which do not matter here.
-		if unhashable, _ := pghash.Check(ts[i]); unhashable != nil && !union.LooseCoercion && !isRecord(ts[i]) {
-			bound.unhashable = true
-		}
 	}
 	if err := b.convertColumns(right, ts); err != nil {
 		return nil, err
 	}
 	node := &plan.RecursiveUnion{Initial: left.node, Step: right.node, All: union.All, Work: bound.work}
+	node.Unhashable = !union.All && !union.LooseCoercion && slices.ContainsFunc(ts, isUnhashable)
 	out := &query{node: node}
 	for i, l := range left.columns {
 		id := b.NewColumn(l.name, ts[i])
@@ -405,9 +395,11 @@ func (b *binder) recursiveUnion(
 	return out, nil
 }
 
-// isRecord reports whether t is record or an array of it, which PostgreSQL assumes to be hashable.
-func isRecord(t *types.T) bool {
-	return t.OID == types.RecordOID || (t.Elem != nil && t.Elem.OID == types.RecordOID)
+// isUnhashable reports whether PostgreSQL's planner knows that it cannot hash a type. It assumes that it can
+// hash any record.
+func isUnhashable(t *types.T) bool {
+	part, _ := pghash.Check(t) // The error is about the hash values, which do not matter here.
+	return part != nil && t.OID != types.RecordOID && (t.Elem == nil || t.Elem.OID != types.RecordOID)
 }
 
 // overridingCollation returns the collation of a column in the recursive term if that overrides the collation of the

@@ -65,7 +65,7 @@ SELECT * FROM r;
 WITH RECURSIVE r (m) AS (SELECT 1::money UNION SELECT m FROM r) SELECT count(*) FROM r;
 --> ERROR 0A000: could not implement recursive UNION
 --> DETAIL: All column datatypes must be hashable.
-WITH RECURSIVE r (b) AS (SELECT ARRAY[B'1'] UNION SELECT b FROM r) SELECT count(*) FROM r WHERE false;
+WITH RECURSIVE r (b) AS (SELECT ARRAY[B'1'] UNION SELECT b FROM r) SELECT count(*) FROM r;
 --> ERROR 0A000: could not implement recursive UNION
 --> DETAIL: All column datatypes must be hashable.
 WITH RECURSIVE r (v) AS (SELECT 'a'::tsvector UNION SELECT v FROM r) SELECT count(*) FROM r;
@@ -110,3 +110,9 @@ SELECT n < p FROM spellings;
 SELECT n = c AS same, n = p COLLATE "POSIX" AS explicit, n || p AS joined FROM spellings;
 --> same | explicit | joined
 --> t | t | aa
+-- The type of an extension can be hashed if it has an operator class for that.
+CREATE EXTENSION ltree;
+--> CREATE EXTENSION
+WITH RECURSIVE r (p) AS (SELECT 'a'::ltree UNION SELECT p FROM r) SELECT * FROM r;
+--> p
+--> a

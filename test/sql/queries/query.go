@@ -405,6 +405,9 @@ func (g *generator) materialization() marked {
 	return g.sometimes(55, func() marked { return g.pick("MATERIALIZED ", "MATERIALIZED ", "NOT MATERIALIZED ") })
 }
 
+// unhashableTypes are not valid in a recursive UNION without ALL.
+var unhashableTypes = []string{"money", "cube", "bit(3)", "varbit", "tsvector", "tsquery"}
+
 // recursion returns the query of the recursive CTE r. Its first column counts the steps.
 func (g *generator) recursion(s scope, r relation, classes []class, depth int) marked {
 	first := g.name("q")
@@ -425,13 +428,20 @@ func (g *generator) recursion(s scope, r relation, classes []class, depth int) m
 	}
 	s = s.with(own)
 	start, step := []marked{"0 AS c1"}, []marked{alias + ".c1 + 1"}
+	union := g.pick("UNION", "UNION ALL")
 	for _, c := range r.columns[1:] {
 		cast := "::" + g.typeOf(c.class) + g.collation(c.class)
+		if g.typeOf(c.class) == "text" && g.collation(c.class) == "" {
+			cast += ` COLLATE "default"` // Both terms need the same collation, but one may come from a name.
+		}
+		if slices.Contains(unhashableTypes, g.typeOf(c.class)) {
+			union = "UNION ALL"
+		}
 		start = append(start, c.sql+cast+" AS "+c.sql)
 		step = append(step, g.expression(s, c.class, 1)+cast)
 	}
 	return fmt.Sprintf("SELECT %s FROM (%s) %s %s (%sSELECT %s FROM %s WHERE %s.c1 < 2%s)", strings.Join(start, ", "),
-		initial, first, g.pick("UNION", "UNION ALL"), with, strings.Join(step, ", "), from, alias,
+		initial, first, union, with, strings.Join(step, ", "), from, alias,
 		g.sometimes(30, func() marked { return " AND " + g.expression(s, truth, 1) }))
 }
 
