@@ -374,7 +374,8 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 	}
 	hasName := slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil })
 	switch {
-	case hasName && common.Collation != nil: // A name has the implicit collation C, which may conflict with that.
+	case hasName && common.Collation != nil && common.Collation != Insensitive:
+		// A name has the implicit collation C, which conflicts with others, except for the default of MySQL mode.
 		return r.commonCollation([]*T{common, Name.WithCollation(CCollation, false)})
 	case hasName && standard != nil:
 		standard = CCollation
