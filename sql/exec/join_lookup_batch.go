@@ -7,7 +7,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -29,15 +28,20 @@ type lookupReader struct {
 	layout   *rowenc.Layout
 	key      []scalar // a row with a NULL in its key matches nothing, unless nullKeys is set
 	nullKeys bool
+	bounds   indexSpan // the range of the next key column
+	// required are conditions without which an input row has no match, and passed is a buffer for their result.
+	required []scalar
+	passed   []int32
 	fetcher  fetcher
 	anyOrder bool      // see allowAnyOrder
 	offset   *rowLimit // a limit whose OFFSET is skipped without lookups, or nil
 	counted  bool      // each lookup counts as an index scan in the statistics views
 	// Under a goal, the rows that are looked up together and the pages of their entries start small, and then grow.
 	// inputRows is the estimate for the input, and pageRows the size of the next batch's first page.
-	goal      rowGoal
-	inputRows float64
-	pageRows  int64
+	goal          rowGoal
+	inputRows     float64
+	pageRows      int64
+	wantedAtFirst int64 // see rowGoal.after
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -90,8 +94,8 @@ func (b *builder) lookupReader(
 func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
-	l.input.most, l.pageRows = 0, lastPageRows
-	if needed := l.goal.needed(l.inputRows, false); needed > 0 {
+	l.input.most, l.pageRows, l.wantedAtFirst = 0, lastPageRows, l.goal.wanted()
+	if needed := l.goal.needed(l.inputRows); needed > 0 {
 		first := l.goal.atFirst(needed)
 		l.input.most, l.pageRows = int(max(minGoalRows, first)), max(firstPageRows, first)
 	}
@@ -168,6 +172,9 @@ func (l *lookupReader) sort() {
 
 // take returns the next input batch, and appends the spans of its rows to wanted.
 func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
+	if l.input.most > 0 && l.taken >= l.input.most {
+		l.input.most = l.goal.after(l.taken, l.wantedAtFirst)
+	}
 	for b == nil {
 		if !l.ended {
 			b, err = l.input.Next(ctx)
@@ -188,35 +195,59 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		return nil, 0, err
 	}
 	l.taken += b.Length
-	if l.input.most > 0 {
-		l.input.most = max(l.input.most, 2*l.taken)
-	}
 	if l.counted {
 		l.rt.env.countScans(l.layout.Index.OID, b.Length)
 	}
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
 	}
+	keyBytes, err = l.addWanted(b)
+	return b, keyBytes, err
+}
+
+// addWanted appends a span to wanted for each row of a batch, whose keys are in l.vectors.
+func (l *lookupReader) addWanted(b *vector.Batch) (keyBytes int, err error) {
+	passing, err := l.mayMatch(b)
+	if err != nil {
+		return 0, err
+	}
 	all := make([]byte, 0, 24*b.Length) // never reused, because the transaction retains keys
+	next := 0                           // the next row of passing
 	for n := range b.Length {
-		var w keySpan
-		if i := b.Row(n); l.nullKeys || !anyNull(l.vectors, i) {
+		var w [1]keySpan
+		i := b.Row(n)
+		passes := next < passing.n && passing.at(next) == i
+		if passes {
+			next++
+		}
+		if passes && (l.nullKeys || !anyNull(l.vectors, i)) {
 			l.values = l.values[:0]
 			for _, v := range l.vectors {
 				l.values = append(l.values, v.Datum(i))
 			}
 			key, exact, err := l.layout.AppendPartialKey(all, l.values)
 			if err != nil {
-				return nil, 0, err
+				return 0, err
 			}
-			w.start, all = slices.Clip(key), key[len(key):]
-			if !exact {
-				w.end = keys.PrefixEnd(key)
+			all = key[len(key):]
+			if exact {
+				w[0].start = slices.Clip(key)
+			} else if _, err := l.bounds.appendRange(w[:0], l.layout, slices.Clip(key), len(l.values)); err != nil {
+				return 0, err
 			}
 		}
-		l.wanted, keyBytes = append(l.wanted, w), keyBytes+len(w.start)+len(w.end)
+		l.wanted, keyBytes = append(l.wanted, w[0]), keyBytes+len(w[0].start)+len(w[0].end)
 	}
-	return b, keyBytes, nil
+	return keyBytes, nil
+}
+
+// mayMatch returns the rows of a batch that satisfy l.required. It leaves an error to the first match that has it.
+func (l *lookupReader) mayMatch(b *vector.Batch) (r rows, err error) {
+	r, l.passed, err = selectTrue(l.required, b, rowsOf(b), l.passed)
+	if err != nil && isRowError(err) {
+		return rowsOf(b), nil
+	}
+	return r, err
 }
 
 // afterOffset returns the rows of a batch that the OFFSET does not skip, or nil if there are none.
