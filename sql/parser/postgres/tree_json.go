@@ -13,14 +13,14 @@ import (
 
 // libpg_query returns its tree as protobuf or as JSON. Its encoder for protobuf examines all 270 alternatives of each
 // node twice, which takes several times as long as parsing does. This file decodes the JSON into the same Go types.
-// It reads only the compact form that libpg_query writes; protobuf's own decoder for JSON would cost more than it saves.
+// It reads only the compact form that libpg_query writes; the general package protojson is too slow.
 
 // messageLayout maps the JSON names of a message's fields to its Go struct.
 type messageLayout map[string]*fieldLayout
 
 type fieldLayout struct {
-	// index is that of the struct's field. For an alternative of a oneof, that field holds a pointer to a wrapper, which
-	// is a struct with the value as its only field.
+	// index is that of the struct's field. For an alternative of a oneof, that field holds a pointer to a wrapper,
+	// which is a struct with the value as its only field.
 	index   int
 	wrapper reflect.Type
 	message messageLayout                     // nil unless the values are messages
