@@ -1,7 +1,7 @@
 // Package postgres parses PostgreSQL's dialect. It runs PostgreSQL's own grammar (libpg_query, through pg_query_go)
 // behind a guard that limits recursion, and converts the result to Cairn's syntax tree.
 //
-//	text → guard (nesting, operator chains) → libpg_query → JSON or protobuf → parser.Statement
+//	text → guard (nesting, operator chains) → libpg_query → protobuf → parser.Statement
 //
 // The converter is in statement.go, query.go, expression.go and the ddl files. asof.go and split_at.go add Cairn's own
 // syntax, the graph files add SQL/PGQ, literals.go computes query fingerprints without parsing, and redact.go removes
@@ -113,32 +113,19 @@ func convertAll(c converter, tree *pg.ParseResult) ([]parser.Statement, error) {
 	return statements, nil
 }
 
-// parseTree is pg.Parse with room for the deepest tree that the guard admits. The tree of a small text is transferred
-// as JSON, which is faster (see tree_json.go). For others that would need too much memory.
+// parseTree is pg.Parse with room for the deepest tree that the guard admits.
 func parseTree(text string) (*pg.ParseResult, error) {
-	if len(text) <= parser.SmallText {
-		encoded, err := runGrammar(text, pgerrors.ParseToJSON)
-		if err != nil {
-			return nil, err
-		}
-		if tree := decodeTree(encoded); tree != nil {
-			return tree, nil
-		}
+	var encoded []byte
+	var err error
+	stackErr := cstack.Run(stackBytes(text), func() { encoded, err = withoutComments(text, pgerrors.ParseToProtobuf) })
+	if stackErr != nil {
+		return nil, pgerror.Newf(pgerror.OutOfMemory, "could not allocate a stack for the parser: %v", stackErr)
 	}
-	encoded, err := runGrammar(text, pgerrors.ParseToProtobuf)
 	if err != nil {
 		return nil, err
 	}
 	tree := &pg.ParseResult{}
 	return tree, proto.UnmarshalOptions{RecursionLimit: maxMessages}.Unmarshal(encoded, tree)
-}
-
-func runGrammar[T any](text string, parse func(string) (T, error)) (encoded T, err error) {
-	stackErr := cstack.Run(stackBytes(text), func() { encoded, err = withoutComments(text, parse) })
-	if stackErr != nil {
-		err = pgerror.Newf(pgerror.OutOfMemory, "could not allocate a stack for the parser: %v", stackErr)
-	}
-	return encoded, err
 }
 
 func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {

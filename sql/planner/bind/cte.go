@@ -7,7 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/pghash"
 )
 
 // cteScope is a linked list of the CTEs that are in scope, innermost first.
@@ -366,7 +365,7 @@ func (b *binder) recursiveUnion(
 				i+1, ts[i].String(), t.String()).
 				WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
-		if overall := b.overridingCollation(ts[i], left.node, r); overall != nil && !union.LooseCoercion {
+		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.LooseCoercion {
 			return nil, b.fail(l.position, pgerror.CollationMismatch,
 				"recursive query %q column %d has collation %q in non-recursive term but collation %q overall",
 				bound.parsed.Name, i+1, ts[i].Collation, overall).
@@ -383,7 +382,6 @@ func (b *binder) recursiveUnion(
 		return nil, err
 	}
 	node := &plan.RecursiveUnion{Initial: left.node, Step: right.node, All: union.All, Work: bound.work}
-	node.Unhashable = !union.All && !union.LooseCoercion && slices.ContainsFunc(ts, isUnhashable)
 	out := &query{node: node}
 	for i, l := range left.columns {
 		id := b.NewColumn(l.name, ts[i])
@@ -395,38 +393,19 @@ func (b *binder) recursiveUnion(
 	return out, nil
 }
 
-// isUnhashable reports whether PostgreSQL's planner knows that it cannot hash a type. It assumes that it can
-// hash any record.
-func isUnhashable(t *types.T) bool {
-	part, _ := pghash.Check(t) // The error is about the hash values, which do not matter here.
-	return part != nil && t.OID != types.RecordOID && (t.Elem == nil || t.Elem.OID != types.RecordOID)
-}
-
 // overridingCollation returns the collation of a column in the recursive term if that overrides the collation of the
 // non-recursive term. Otherwise it returns nil.
-func (b *binder) overridingCollation(initial *types.T, term plan.Node, step *queryColumn) *types.Collation {
-	t := b.TypeOf(step.id)
-	c := t.Collation
-	if c == nil && b.Collation != nil && t.IsCollatable() && t.CollationOID() != types.DefaultCollationOID {
-		c = types.CCollation // It is a name.
+func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
+	c := b.TypeOf(step.id).Collation
+	explicit := step.value != nil && step.value.Type().ExplicitCollation
+	overrides := explicit
+	if initial.Collation.IsDefault() {
+		overrides = c.IsLinguistic()
 	}
-	overrides := step.value != nil && step.value.Type().ExplicitCollation
-	if initial.CollationOID() == types.DefaultCollationOID {
-		overrides = !c.IsDefault() && c.Conflict() == nil && (c != types.CCollation || !b.mayHaveLostC(term))
-	}
-	if overrides && t.WithCollation(c, false).CollationOID() != initial.CollationOID() {
+	if c != initial.Collation && overrides {
 		return c
 	}
 	return nil
-}
-
-// mayHaveLostC reports whether a string in a query may have been computed from a name. In a database with the locale C,
-// it then has the default collation, but in PostgreSQL it has "C".
-func (b *binder) mayHaveLostC(n plan.Node) bool {
-	isName := func(s plan.Scalar) bool { return s.Type().OID == types.NameOID }
-	usesName := plan.AnyNodeScalar(n, func(s plan.Scalar) bool { return plan.AnyScalar(s, isName) })
-	hasName := slices.ContainsFunc(b.Metadata, func(m plan.ColumnMetadata) bool { return m.Type.OID == types.NameOID })
-	return b.Collation == nil && (usesName || hasName)
 }
 
 // cteReference binds a reference to a CTE in FROM.

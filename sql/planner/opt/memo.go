@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
@@ -78,11 +77,6 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		return &group{node: n, rows: -1}
 	case *plan.VirtualScan:
 		return &group{node: n, rows: -1}
-	case *plan.RecursiveUnion:
-		if x.Unhashable {
-			o.Check(pgerror.New(pgerror.FeatureNotSupported, "could not implement recursive UNION").
-				WithDetail("All column datatypes must be hashable."))
-		}
 	case *plan.Aggregate:
 		if len(x.GroupBy) > 0 && len(x.Aggregates)+len(x.GroupingSets) == 0 && o.hasOneGroup(x.Input, x.GroupBy) {
 			return o.groupOf(firstRowOf(x.Input))

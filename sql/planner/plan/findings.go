@@ -31,7 +31,8 @@ type RelationSet uint64
 // AccessKey identifies a way to read a table, in any plan of one statement.
 type AccessKey struct {
 	Table catalog.ID
-	// Whole is set if all of the index is read. Index is 0 for a search of inverted indexes, or with Whole for any index.
+	// Whole is set if all of the index is read. Index is 0 for a search of inverted indexes. Together with Whole, 0
+	// stands for any index.
 	Index catalog.IndexID
 	Whole bool
 	// Outer has the relations whose rows are looked up, for a lookup join.

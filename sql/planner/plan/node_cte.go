@@ -104,9 +104,6 @@ type RecursiveUnion struct {
 	// Keys, if it is not 0, is the number of leading Columns that decide whether a row is new. Of the rows that agree
 	// in them, only the first is kept. That makes the recursion a breadth-first search.
 	Keys int
-	// Unhashable is set if PostgreSQL cannot hash one of the columns, as it must without ALL. As there, that is an
-	// error of the optimizer, so it does not affect the definition of a view or an unused part of a query.
-	Unhashable bool
 }
 
 // Output returns the columns.

@@ -61,48 +61,11 @@ SELECT * FROM r;
 --> s
 --> a
 --> ab
--- A recursive UNION without ALL needs types that can be hashed, but only if it is planned.
-WITH RECURSIVE r (m) AS (SELECT 1::money UNION SELECT m FROM r) SELECT count(*) FROM r;
---> ERROR 0A000: could not implement recursive UNION
---> DETAIL: All column datatypes must be hashable.
-WITH RECURSIVE r (b) AS (SELECT ARRAY[B'1'] UNION SELECT b FROM r) SELECT count(*) FROM r;
---> ERROR 0A000: could not implement recursive UNION
---> DETAIL: All column datatypes must be hashable.
-WITH RECURSIVE r (v) AS (SELECT 'a'::tsvector UNION SELECT v FROM r) SELECT count(*) FROM r;
---> ERROR 0A000: could not implement recursive UNION
---> DETAIL: All column datatypes must be hashable.
-WITH RECURSIVE r (x, j) AS (SELECT '1'::xid, '1'::jsonb UNION SELECT x, j FROM r) SELECT count(*) FROM r;
---> count
---> 1
-WITH RECURSIVE r (m) AS (SELECT 1::money UNION ALL SELECT m FROM r WHERE false) SELECT count(*) FROM r;
---> count
---> 1
-WITH RECURSIVE r (m) AS (SELECT 1::money UNION SELECT m FROM r) SELECT 1 AS unused;
---> unused
---> 1
-CREATE VIEW amounts AS WITH RECURSIVE r (m) AS (SELECT 1::money UNION SELECT m FROM r) SELECT * FROM r;
---> CREATE VIEW
-SELECT * FROM amounts;
---> ERROR 0A000: could not implement recursive UNION
---> DETAIL: All column datatypes must be hashable.
--- Any collation overrides the default of the non-recursive term. A string that comes from a name has "C" already.
+-- The collation of a name is implicit, so it conflicts with another.
 CREATE TABLE spellings (n name, c text COLLATE "C", p text COLLATE "POSIX");
 --> CREATE TABLE
 INSERT INTO spellings VALUES ('a', 'a', 'a');
 --> INSERT 0 1
-WITH RECURSIVE r (s) AS (SELECT 'a' UNION SELECT s COLLATE "C" FROM r) SELECT * FROM r;
---> ERROR 42P21 at 33: recursive query "r" column 1 has collation "default" in non-recursive term but collation "C" overall
---> HINT: Use the COLLATE clause to set the collation of the non-recursive term.
-WITH RECURSIVE r (s) AS (SELECT 'a'::text UNION SELECT s || p FROM r, spellings WHERE false) SELECT * FROM r;
---> ERROR 42P21 at 33: recursive query "r" column 1 has collation "default" in non-recursive term but collation "POSIX" overall
---> HINT: Use the COLLATE clause to set the collation of the non-recursive term.
-WITH RECURSIVE r (s) AS (SELECT n::text FROM spellings UNION SELECT c FROM r, spellings) SELECT * FROM r;
---> s
---> a
-WITH RECURSIVE r (s) AS (SELECT n FROM spellings UNION SELECT c::name FROM r, spellings) SELECT * FROM r;
---> s
---> a
--- The collation of a name is implicit, so it conflicts with another.
 \set VERBOSITY sqlstate
 SELECT n < p FROM spellings;
 --> ERROR 42P22
@@ -110,9 +73,3 @@ SELECT n < p FROM spellings;
 SELECT n = c AS same, n = p COLLATE "POSIX" AS explicit, n || p AS joined FROM spellings;
 --> same | explicit | joined
 --> t | t | aa
--- The type of an extension can be hashed if it has an operator class for that.
-CREATE EXTENSION ltree;
---> CREATE EXTENSION
-WITH RECURSIVE r (p) AS (SELECT 'a'::ltree UNION SELECT p FROM r) SELECT * FROM r;
---> p
---> a
