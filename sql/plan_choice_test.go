@@ -338,7 +338,8 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 		CREATE TABLE sale (id int PRIMARY KEY, shop int, at int, amount int, note text);
 		CREATE INDEX ON sale (at); CREATE INDEX ON sale (shop);
 		INSERT INTO shop SELECT i, i >= 70 FROM generate_series(0, 99) i;
-		INSERT INTO sale SELECT i, CASE WHEN i <= 30 THEN 69 + i ELSE i % 70 END, i, i - 1 FROM generate_series(1, 20000) i;
+		INSERT INTO sale SELECT i, CASE WHEN i <= 30 THEN 69 + i ELSE i % 70 END, i, i - 1
+			FROM generate_series(1, 20000) i;
 		ANALYZE`)
 	for query, gains := range map[string]bool{
 		"SELECT id FROM sale WHERE amount < 50 ORDER BY at LIMIT 10":                                       true,
@@ -361,7 +362,7 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 			t.Errorf("the executions of %s read %v entries, and return %v", query, reads, results)
 		}
 	}
-	sqltest.Script(t, c, "SELECT calls, corrects FROM cairn.plan_history WHERE query LIKE 'SELECT at FROM%' -> (6,NULL)")
+	sqltest.Script(t, c, "SELECT calls, corrects FROM cairn.plan_history WHERE query ~ '^SELECT at FROM' -> (6,NULL)")
 }
 
 // A statement with effects has no fallback, but a plan without loops is safe to try.

@@ -21,9 +21,9 @@ import (
 const ExpensiveWork = 1000
 
 const (
-	// maxCorrections is the number of corrected plans that one trial runs, and maxGuesses that of guessed plans in all
-	// trials together.
-	maxCorrections, maxGuesses = 3, 16
+	// maxCorrections is the number of corrected plans that one trial runs. All trials together make maxAttempts plans,
+	// of which maxGuesses may be guessed.
+	maxCorrections, maxAttempts, maxGuesses = 3, 64, 16
 	// minGain is how many times less work a plan must do to replace the best one so far. A guess is abandoned unless it
 	// does guessGain times less.
 	minGain, guessGain = 1.5, 2
@@ -43,8 +43,8 @@ type Corrector struct {
 	mu sync.Mutex // guards the fields below
 	// good counts the executions of the original plan that went as estimated, and bad the trials that others began.
 	good, bad int
-	// guesses counts the guessed plans that have run.
-	guesses int
+	// attempts counts the plans that trials have run or skipped, and guesses those that were guessed.
+	attempts, guesses int
 	// trials are those for particular values, latest first.
 	trials []*trial
 	// general is the correction for all other values, or nil. revisions counts the times that it has gone wrong.
@@ -107,6 +107,7 @@ func (c *Corrector) Skip(values uint64, f *plan.Findings, id int64) bool {
 	if t == nil || f != t.current || f == t.best || !slices.Contains(t.tried, id) {
 		return false
 	}
+	c.attempts++
 	c.advance(t, nil)
 	return true
 }
@@ -139,16 +140,20 @@ func (c *Corrector) Report(e Execution) {
 	}
 }
 
-// begin adds a trial for the values of an execution. It displaces one that was not misestimated, if there is one.
+// begin returns a new trial for the values of an execution, which it remembers unless no attempts are left. Among the
+// older half of the trials, it prefers to displace one whose values have not been repeated.
 func (c *Corrector) begin(e Execution) *trial {
 	t := &trial{values: e.Values, best: e.Used, bestWork: e.Work, guesses: e.Guesses, tried: []int64{e.Plan}}
 	if e.Failed {
 		t.bestWork = math.MaxInt64
 	}
+	if c.attempts >= maxAttempts {
+		return t
+	}
 	if len(c.trials) == maxTrials {
 		oldest := maxTrials - 1
-		for i, other := range c.trials {
-			if other.known == nil && other.best == nil {
+		for i := maxTrials / 2; i < maxTrials; i++ {
+			if len(c.trials[i].tried) == 1 {
 				oldest = i
 			}
 		}
@@ -168,7 +173,8 @@ func (c *Corrector) judgeOriginal(e Execution) {
 		return
 	}
 	c.advance(c.begin(e), e.Found)
-	if c.bad++; c.bad != minBadValues {
+	c.bad++
+	if c.bad != minBadValues {
 		return
 	}
 	c.general = e.Found
@@ -207,6 +213,9 @@ func (c *Corrector) judgeGeneral(e Execution) {
 
 // judge records the execution of a trial's current plan.
 func (c *Corrector) judge(t *trial, e Execution) {
+	if e.Used != t.best {
+		c.attempts++
+	}
 	hasCompleted := e.Outcome == plan.Completed && !e.Failed
 	isBetter := hasCompleted && minGain*float64(e.Work) <= float64(t.bestWork)
 	switch {

@@ -98,14 +98,14 @@ func nameOf(f *plan.Findings) string {
 	return name
 }
 
-// However the executions turn out, equal values soon keep their plan, and all values together try only a few guesses.
+// However the executions turn out, and even for more values than it remembers, a Corrector soon stops changing plans.
 func TestPlansDoNotFlap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	for range 300 {
-		c, kinds := correction.New(r.IntN(3)), 1+r.IntN(8)
+	for range 100 {
+		c, kinds := correction.New(r.IntN(3)), 1+r.IntN(20)
 		changes, last := map[string]int{}, map[string]*plan.Findings{}
 		guesses := 0
-		for i := range 400 {
+		for i := range 2000 {
 			words := []string{string(rune('a' + r.IntN(kinds))), strconv.Itoa(1000 << r.IntN(12))}
 			for _, word := range []string{"misestimated", "guessable", "failed", "abandoned", "same"} {
 				if r.IntN(3) == 0 {
@@ -113,7 +113,7 @@ func TestPlansDoNotFlap(t *testing.T) {
 				}
 			}
 			used := execute(t, c, i+1, words)
-			if used != last[words[0]] {
+			if used != last[words[0]] && i >= 1500 {
 				changes[words[0]]++
 			}
 			if used != nil && used.Guess {
@@ -121,8 +121,8 @@ func TestPlansDoNotFlap(t *testing.T) {
 			}
 			last[words[0]] = used
 		}
-		if most := slices.Max(append(slices.Collect(maps.Values(changes)), 0)); most > 12 || guesses > 16 {
-			t.Fatalf("the plans have changed %v times, with %d guesses", changes, guesses)
+		if len(changes) > 0 || guesses > 16 {
+			t.Fatalf("the plans have still changed %v times, with %d guesses", changes, guesses)
 		}
 	}
 }
