@@ -126,8 +126,8 @@ func naiveJoin(kind plan.JoinKind, left, right [][]types.Datum, match func(a, b 
 	return out
 }
 
-// A consumer that needs no order lets the left input of a join read in parallel, unless the join keeps its order.
-func TestAnyOrderStopsAtJoinsThatKeepOrder(t *testing.T) {
+// A consumer that needs no order lets the left input of a join read in parallel, unless the join merges.
+func TestAnyOrderStopsAtMergeJoins(t *testing.T) {
 	table := new(fakeCatalog).add(100, "t", catalog.Column{Name: "k", Type: types.Int4})
 	joins := []plan.Join{{Method: plan.NestedLoop, Lateral: true}, {Method: plan.NestedLoop, SingleRight: true}}
 	for method := plan.Hash; method <= plan.NestedLoop; method++ {
@@ -145,7 +145,7 @@ func TestAnyOrderStopsAtJoinsThatKeepOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if anyOrder := prepared.stats[left].op.(*scan).anyOrder; anyOrder == j.KeepsOrder() {
+		if anyOrder := prepared.stats[left].op.(*scan).anyOrder; anyOrder == (j.Method == plan.Merge) {
 			t.Errorf("%+v: the left input may be read in any order: %v", j, anyOrder)
 		}
 	}

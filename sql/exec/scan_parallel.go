@@ -28,7 +28,7 @@ func (b *builder) allowAnyOrder(n plan.Node) {
 	case *plan.Project, *plan.Filter:
 		b.allowAnyOrder(n.Inputs()[0])
 	case *plan.Join:
-		if !n.KeepsOrder() {
+		if n.Method != plan.Merge { // Other joins may keep the order of their input, but do not need it.
 			b.allowAnyOrder(n.Left)
 		}
 	}
