@@ -246,11 +246,15 @@ func (m *measured) Open(ctx context.Context) error {
 	return err
 }
 
-// peek reports whether the operator is known to have no rows at all. It leaves any that it reads to the consumer.
+// peek reports whether the operator is known to have no rows at all. It leaves any that it reads to the consumer, and
+// also the error of a row, which may never be needed.
 func (m *measured) peek(ctx context.Context) (isEmpty bool, err error) {
 	if !m.begun {
 		m.first, err = m.Next(ctx)
-		m.isEmpty = m.first == nil
+		m.isEmpty = m.first == nil && err == nil
+	}
+	if isRowError(err) {
+		m.failure, err = err, nil
 	}
 	return m.isEmpty, err
 }

@@ -15,6 +15,7 @@ import (
 type perRow struct {
 	peak      int64 // largest total size of one evaluation's results, in bytes; see footprint.values
 	rt        *runtime
+	hedged    *hedge // see runtime.addWork
 	t         *types.T
 	arguments []scalar
 	// strict is set if a NULL argument makes the result NULL without a call.
@@ -159,6 +160,7 @@ next:
 		first = false
 		p.out.Set(i, d)
 	}
+	p.rt.addWork(p.hedged, r.n/callsPerPair+int(bytes/resultBytesPerPair))
 	return &p.out, nil
 }
 
@@ -286,8 +288,11 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scal
 			return &unaryCall{argument: compiled[0], t: f.Return, kernel: k.run}
 		}
 	}
-	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v',
-		bounded: b.canRetryRowByRow, sessionless: isSessionless(f) && !plan.ReadsCatalog(arguments), compute: f.Eval}
+	return &perRow{
+		rt: b.rt, hedged: b.hedged, t: f.Return, arguments: compiled, compute: f.Eval,
+		strict: !f.CalledOnNull, volatile: f.Volatility == 'v', bounded: b.canRetryRowByRow,
+		sessionless: isSessionless(f) && !plan.ReadsCatalog(arguments),
+	}
 }
 
 func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {

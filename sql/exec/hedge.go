@@ -6,12 +6,13 @@ import (
 	"math"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // hedge executes plan.Hedge. It holds back the rows of its first input until that has ended or has yielded a full
-// batch, or the required number of rows if there is one.
+// batch, or the required number of rows if there is one. It holds back all rows of a risky one.
 type hedge struct {
 	rt       *runtime
 	node     *plan.Hedge
@@ -34,22 +35,21 @@ type hedge struct {
 // errOverBudget makes a hedge abandon its first input.
 var errOverBudget = errors.New("the plan has read more than its budget")
 
-// lookupPairs is the cost of a lookup, in pairs that a scan reads. One such pair costs as much as so many rows from the
-// scan cache, candidates of a join, and rows that are sorted.
-const lookupPairs, cachedPerPair, joinedPerPair, sortedPerPair = 10, 8, 4, 2
+// The unit of work is one pair that a scan reads from storage.
+const (
+	lookupPairs = 10 // the work of a lookup
+	// One unit pays for so many rows from the scan cache, candidates of a join, and rows that are sorted or hashed.
+	cachedPerPair, joinedPerPair, storedPerPair = 8, 4, 2
+	// It also pays for so many calls of a function without a kernel, bytes of their results, and bytes that spill.
+	callsPerPair, resultBytesPerPair, spilledBytesPerPair = 4, 32, 64
+)
 
-// workOn adds the work of an operator other than a scan to Query.Work, and to the hedge that contains it, which may be
-// nil. It returns errOverBudget if the operator must not do that work.
-func (rt *runtime) workOn(h *hedge, work int) error {
-	if work == 0 {
-		return nil
+// addWork adds work other than reading to Query.Work, and to the hedge that contains its operator, which may be nil.
+func (rt *runtime) addWork(h *hedge, work int) {
+	if work > 0 {
+		rt.work.Add(int64(work))
+		h.spend(0, int64(work))
 	}
-	if h.isOverBudget() {
-		return errOverBudget
-	}
-	rt.work.Add(int64(work))
-	h.spend(0, int64(work))
-	return nil
 }
 
 // outcomes has the outcome of a correction if the first or the second input of a hedge yields the result.
@@ -104,9 +104,11 @@ func (h *hedge) isOverBudget() bool {
 }
 
 // abandons reports whether an error of the first input leads to the fallback. A statement that has worked must not fail
-// because a trial evaluates an expression for other rows.
+// because a correction evaluates an expression for other rows, or needs more memory or temporary space.
 func (h *hedge) abandons(err error) bool {
-	return errors.Is(err, errOverBudget) || (h.node.Role == plan.CorrectionFirst && isRowError(err))
+	e, ok := errors.AsType[*pgerror.Error](err)
+	lacksResources := ok && e.Code[:2] == "53"
+	return errors.Is(err, errOverBudget) || (h.node.Role == plan.CorrectionFirst && (isRowError(err) || lacksResources))
 }
 
 // use opens one of the inputs.
@@ -148,13 +150,13 @@ func (h *hedge) decide(ctx context.Context) error {
 	}
 	for room := true; room && !h.ended; {
 		b, err := h.read(ctx)
-		if h.abandons(err) {
-			return h.fallBack(ctx)
-		}
 		if b != nil {
 			h.held.appendBatch(b)
 			room, err = h.held.fits()
-			room = room && h.held.length < vector.Size
+			room = room && (h.node.Risky || h.held.length < vector.Size)
+		}
+		if h.abandons(err) || (err == nil && !room && h.node.Risky) {
+			return h.fallBack(ctx)
 		}
 		if err != nil {
 			return err

@@ -166,6 +166,7 @@ func (j *hashJoin) build(ctx context.Context) error {
 			}
 		}
 		j.store.appendBatch(b)
+		j.output.pace.rt.addWork(j.output.hedged, b.Length/storedPerPair)
 		if j.singleRight && j.store.length > 1 {
 			return internalf("the input of a join has more than one row")
 		}

@@ -249,9 +249,10 @@ func (p *joinOutput) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil
 	}
-	if err := p.pace.rt.workOn(p.hedged, p.n/joinedPerPair); err != nil {
-		return nil, err
+	if p.hedged.isOverBudget() {
+		return nil, errOverBudget
 	}
+	p.pace.rt.addWork(p.hedged, p.n/joinedPerPair)
 	prepareVectors(p.left, p.n)
 	if p.store != nil {
 		prepareVectors(p.right, p.n)

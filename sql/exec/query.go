@@ -381,8 +381,8 @@ func (q *Query) Failed() bool { return q.failed }
 // Outcome says what has become of a corrected plan.
 func (q *Query) Outcome() plan.Outcome { return q.prepared.rt.correction }
 
-// Work returns the cost of the execution's reads, joins and sorts so far, in the optimizer's unit, which is one row of
-// a scan. It omits the stages of a distributed query.
+// Work returns the cost of the execution so far, in the optimizer's unit, which is one row of a scan. It omits writes
+// and the stages of a distributed query.
 func (q *Query) Work() int64 { return q.prepared.rt.work.Load() }
 
 // Observed returns what the nodes that have run have done so far, in no particular order. Those of a corrected

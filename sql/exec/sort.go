@@ -114,9 +114,7 @@ func (s *sorter) fill(ctx context.Context) error {
 				s.end = true
 				break
 			}
-			if err := s.rt.workOn(s.hedged, b.Length/sortedPerPair); err != nil {
-				return err
-			}
+			s.rt.addWork(s.hedged, b.Length/storedPerPair)
 			s.batch, s.at = b, 0
 		}
 		var err error

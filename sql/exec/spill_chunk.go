@@ -80,6 +80,7 @@ func (r *run) write(s *rowStore, rows []int32) error {
 		if err := r.append(raw); err != nil {
 			return err
 		}
+		s.account.rt.addWork(nil, len(raw)/spilledBytesPerPair)
 		r.rows += int64(n)
 		r.largest = max(r.largest, bytes)
 		rows = rows[n:]

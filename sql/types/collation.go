@@ -372,12 +372,7 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 			common = Text.WithCollation(&Collation{conflicting: []*Collation{common.Collation, t.Collation}}, false)
 		}
 	}
-	hasName := slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil })
-	switch {
-	case hasName && common.Collation != nil && common.Collation != Insensitive:
-		// A name has the implicit collation C, which conflicts with others, except for the default of MySQL mode.
-		return r.commonCollation([]*T{common, Name.WithCollation(CCollation, false)})
-	case hasName && standard != nil:
+	if standard != nil && slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil }) {
 		standard = CCollation
 	}
 	return common.OrCollation(standard), nil

@@ -115,7 +115,11 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 		id := b.NewColumn("", value.Type())
 		out.Left = append(out.Left, value)
 		out.Placeholders = append(out.Placeholders, id)
-		placeholders[i] = b.Variable(id)
+		placeholder := b.Variable(id)
+		if value.Type().ExplicitCollation { // A column never has one.
+			placeholder.T = value.Type()
+		}
+		placeholders[i] = placeholder
 	}
 	var err error
 	if isRow {

@@ -506,7 +506,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 				c.add(n)
 			}
 		}
-		if o.needsScans(scan, x.Left) {
+		if o.needsScans(scan, x.Left) || o.narrowsLookups(&rest, []plan.Scalar{equal}) {
 			p := &joinPair{kind: plan.Inner, rightTree: &rest, on: []plan.Scalar{equal}}
 			o.addParameterizedJoinFrom(c, g, p, distinct)
 		}

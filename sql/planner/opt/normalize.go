@@ -130,6 +130,13 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 	if len(bounds) == 0 {
 		return n
 	}
+	// PostgreSQL first tests the conditions that use no column, so they can keep a bound from failing.
+	guards, _ := plan.Partition(rest, plan.IsConstant)
+	for _, guard := range guards {
+		for i, b := range bounds {
+			bounds[i].Value = &plan.Case{Whens: []plan.When{{Condition: guard, Result: b.Value}}, T: b.Value.Type()}
+		}
+	}
 	values := &plan.Project{Input: plan.EmptyRow(), Items: bounds}
 	return &plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: values, Right: n, Lateral: true}
 }

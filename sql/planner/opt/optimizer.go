@@ -77,7 +77,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	logical.Plan.Root = main
 	o.describePlan(logical.Plan)
 	if whole != main {
-		logical.Plan.TriedID = o.triedID(whole)
+		logical.Plan.TriedID, logical.Plan.HasFallback = o.triedID(whole), true
 	}
 	logical.Plan.Root = o.postponeFetches(o.sortOnlyKeys(whole))
 	o.verify("postpone", logical.Plan.Root)

@@ -272,7 +272,7 @@ func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Sca
 
 func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 	if x.Kind != plan.Inner && x.Kind != plan.Full {
-		x = o.compareJoinKeys(x)
+		x = o.reduceInputs(o.compareJoinKeys(x))
 	}
 	left, right := plan.ColumnSetOf(x.Left.Output()...), plan.ColumnSetOf(x.Right.Output()...)
 	switch x.Kind {
@@ -282,15 +282,10 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		}
 		return o.pushInner(x, conditions)
 	case plan.Left:
-		// A condition that rejects NULL-extended rows makes this an inner join.
-		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
-			o.Apply(plan.SimplifyOuterJoin) {
-			return o.push(
-				&plan.Join{
-					Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On,
-					Lateral: x.Lateral,
-				},
-				conditions)
+		if rejectNulls(conditions, x.Right) && o.Apply(plan.SimplifyOuterJoin) {
+			inner := *x
+			inner.Kind, inner.Method = plan.Inner, plan.NestedLoop
+			return o.push(&inner, conditions)
 		}
 		toLeft, above := plan.Partition(conditions, func(c plan.Scalar) bool {
 			used := plan.ColumnsOf(c)
@@ -370,12 +365,58 @@ func (o *optimizer) withConstants(x *plan.Join, toLeft []plan.Scalar, right plan
 	return on
 }
 
+// reduceOuterJoins turns the left joins in a tree into inner joins if a condition rejects their NULL-extended rows. The
+// rows of the tree must matter only if they satisfy the conditions. It returns n itself if there is no such join.
+func (o *optimizer) reduceOuterJoins(n plan.Node, conditions []plan.Scalar) plan.Node {
+	o.Poll()
+	switch x := n.(type) {
+	case *plan.Filter:
+		if input := o.reduceOuterJoins(x.Input, conditions); input != x.Input {
+			return &plan.Filter{Input: input, Conditions: x.Conditions}
+		}
+	case *plan.Join:
+		if x.Kind == plan.Right || x.Kind == plan.Full {
+			return n
+		}
+		c := *x
+		if x.Kind == plan.Left && rejectNulls(conditions, x.Right) && o.Apply(plan.SimplifyOuterJoin) {
+			c.Kind, c.Method = plan.Inner, plan.NestedLoop
+		}
+		c.Left = o.reduceOuterJoins(x.Left, conditions)
+		if c.Kind == plan.Inner {
+			c.Right = o.reduceOuterJoins(x.Right, conditions)
+		}
+		if c.Kind != x.Kind || c.Left != x.Left || c.Right != x.Right {
+			return &c
+		}
+	}
+	return n
+}
+
+// rejectNulls reports whether one of the conditions rejects a row in which all columns of n are NULL.
+func rejectNulls(conditions []plan.Scalar, n plan.Node) bool {
+	columns := plan.ColumnSetOf(n.Output()...)
+	return slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, columns) })
+}
+
+// reduceInputs applies reduceOuterJoins to the inputs of a left, semi or anti join whose rows matter only if they match.
+func (o *optimizer) reduceInputs(x *plan.Join) *plan.Join {
+	if x.NullAware {
+		return x
+	}
+	c := *x
+	c.Right = o.reduceOuterJoins(x.Right, x.On)
+	if x.Kind == plan.Semi {
+		c.Left = o.reduceOuterJoins(x.Left, x.On)
+	}
+	return &c
+}
+
 // keptSideFirst turns a full join into a left join if a condition rejects the rows in which one side is NULL-extended.
 // Otherwise it returns nil.
 func keptSideFirst(x *plan.Join, conditions []plan.Scalar) *plan.Join {
 	for _, sides := range [][2]plan.Node{{x.Left, x.Right}, {x.Right, x.Left}} {
-		kept := plan.ColumnSetOf(sides[0].Output()...)
-		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, kept) }) {
+		if rejectNulls(conditions, sides[0]) {
 			return &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: sides[0], Right: sides[1], On: x.On}
 		}
 	}
@@ -508,15 +549,9 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 	}
 	flatten(x)
 	for i := 0; i < len(inputs); i++ {
-		j, ok := inputs[i].(*plan.Join)
-		if !ok || j.Kind != plan.Left || j.Lateral {
-			continue
-		}
-		right := plan.ColumnSetOf(j.Right.Output()...)
-		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
-			o.Apply(plan.SimplifyOuterJoin) {
+		if reduced := o.reduceOuterJoins(inputs[i], all); reduced != inputs[i] {
 			inputs = slices.Delete(inputs, i, i+1)
-			flatten(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
+			flatten(reduced)
 			i = -1
 		}
 	}

@@ -55,6 +55,9 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	}
 	switch sub.Kind {
 	case plan.Exists:
+		if len(sub.Outer) == 0 { // It is tested once, before any row is read.
+			return nil, false
+		}
 		if negated {
 			j.Kind = plan.Anti
 		}

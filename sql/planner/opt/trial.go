@@ -7,8 +7,8 @@ import (
 )
 
 // Findings correct only the estimates that an execution has tested. A corrected plan may rest on others that are as
-// wrong, and be thousands of times slower than the original. If it can be abandoned, it therefore runs with a budget.
-// Otherwise it must not contain any loop, because only loops make work grow faster than the tables.
+// wrong, and be thousands of times slower than the original. It may also evaluate a condition for a row that makes it
+// fail. It therefore always runs with a budget and a fallback, unless it has neither of these risks.
 
 // search returns the cheapest plan for a normalized tree, given some findings and further disabled methods.
 func (o *optimizer) search(tree plan.Node, f *plan.Findings, disabled plan.Methods) plan.Node {
@@ -40,7 +40,7 @@ func (o *optimizer) searchCorrected(tree plan.Node, f *plan.Findings) (whole, ma
 	if hasLoop(main, false) {
 		main = o.search(tree, f, plan.NestedLoops)
 	}
-	if hasLoop(main, false) {
+	if isRisky(main) {
 		return o.searchCorrected(tree, f.Fallback)
 	}
 	return main, main
@@ -48,9 +48,6 @@ func (o *optimizer) searchCorrected(tree plan.Node, f *plan.Findings) (whole, ma
 
 // withFallback implements Findings.Budget. Its results are those of searchCorrected.
 func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (whole, main plan.Node) {
-	if f.Budget == 0 {
-		return corrected, corrected
-	}
 	fallback, main := o.searchCorrected(tree, f.Fallback)
 	if fallback == main && o.outlineOf(fallback) == o.outlineOf(corrected) {
 		return main, main
@@ -59,11 +56,11 @@ func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (w
 		main = corrected
 	}
 	h, e := newHedge(tree, corrected, fallback, float64(f.Budget)), corrected.Estimated()
-	h.Role = plan.CorrectionFirst
+	h.Role, h.Risky = plan.CorrectionFirst, isRisky(corrected)
 	return costed(h, e.Rows, e.Startup, e.Cost), main
 }
 
-// withLead implements Findings.Lead. The original plan may also do as much as it can without being misestimated.
+// withLead implements Findings.Lead.
 func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.Node {
 	if f.Lead == 0 {
 		return corrected
@@ -72,7 +69,7 @@ func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.N
 	if !isRepeatable(original) || o.outlineOf(original) == o.outlineOf(corrected) {
 		return original
 	}
-	h := newHedge(tree, original, corrected, max(float64(f.Lead), misestimatedFactor*original.Estimated().Cost))
+	h := newHedge(tree, original, corrected, float64(f.Lead))
 	h.Role = plan.OriginalFirst
 	e := corrected.Estimated()
 	return costed(h, e.Rows, e.Startup, e.Cost)
@@ -96,8 +93,24 @@ func (o *optimizer) outlineOf(n plan.Node) string {
 	return o.outline(&d)
 }
 
-// hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows.
-// isRepeated says that the whole tree runs many times.
+// isRisky reports whether a physical tree may be far slower than another plan, or fail where that does not.
+func isRisky(n plan.Node) bool { return hasLoop(n, false) || mayFailInSearch(n, false) }
+
+// mayFailInSearch reports whether a physical tree has an expression that may fail, and that another plan may evaluate
+// for other rows. isSearching says that the tree is below a node that selects rows.
+func mayFailInSearch(n plan.Node, isSearching bool) (found bool) {
+	switch n.(type) {
+	case *plan.Insert, *plan.Update, *plan.Delete, *plan.Project, *plan.Sort, *plan.Aggregate, *plan.With:
+	default:
+		isSearching = true
+	}
+	found = isSearching && plan.AnyNodeScalar(n, mayFail)
+	visitSubqueries(n, func(q *plan.Subquery) { found = found || mayFailInSearch(q.Query, isSearching) })
+	return found || slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return mayFailInSearch(in, isSearching) })
+}
+
+// hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows. Only
+// that makes work grow faster than the tables. isRepeated says that the whole tree runs many times.
 func hasLoop(n plan.Node, isRepeated bool) (found bool) {
 	inputs := n.Inputs()
 	switch x := n.(type) {

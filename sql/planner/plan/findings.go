@@ -48,13 +48,13 @@ type Findings struct {
 	Costs map[AccessKey]float64
 	// EarlyMatches supposes that the rows which a LIMIT needs are among the first that a scan finds.
 	EarlyMatches bool
-	// Guess is set if the findings are a supposition that only running their plan can test. That needs a Budget.
+	// Guess is set if the findings are a supposition that only running their plan can test.
 	Guess bool
 
-	// Budget is the work after which the plan gives way to that of Fallback, or 0.
+	// Budget is the work after which the plan gives way to that of Fallback, if it can be abandoned.
 	Budget   int64
 	Fallback *Findings
-	// Lead is 0, or the least work that the original plan may do before the corrected one begins.
+	// Lead is 0, or the work that the original plan may do before the corrected one begins.
 	Lead int64
 }
 

@@ -93,6 +93,9 @@ type Hedge struct {
 	// Required, an int8, is nil or the number of rows that Input must yield. With fewer, Fallback runs instead.
 	Required Scalar
 	Role     HedgeRole
+	// Risky is set if Input must not go on without a fallback, so that it is abandoned if its rows do not fit in memory.
+	// Any other Input is kept once it has yielded a full batch.
+	Risky bool
 }
 
 // HedgeRole says which input of a Hedge is a corrected plan. If either is, Budget is a measured amount of work.

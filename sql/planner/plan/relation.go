@@ -90,6 +90,8 @@ type Hinting struct {
 	// TriedID is the PlanID of a guess, if the plan has one, while Outline describes its fallback. It is 0 if the plan
 	// has a lead, and otherwise PlanID.
 	TriedID int64
+	// HasFallback is set for a corrected plan that can give way to another.
+	HasFallback bool
 	// Hints is nil if the statement has none. Otherwise HintResults has an entry for each.
 	Hints       *hint.Set
 	HintResults []hint.Result

@@ -361,3 +361,26 @@ RESET timezone;
 --> RESET
 RESET enable_seqscan;
 --> RESET
+-- A condition without columns guards a bound that has a subquery.
+CREATE TABLE guarded (t int, d int, PRIMARY KEY (t, d));
+--> CREATE TABLE
+CREATE TABLE switches (k text PRIMARY KEY, n int, v text);
+--> CREATE TABLE
+INSERT INTO guarded SELECT i % 20, i FROM generate_series(1, 2000) i;
+--> INSERT 0 2000
+INSERT INTO switches VALUES ('a', 0, 'off'), ('b', 1, '1900');
+--> INSERT 0 2
+ANALYZE guarded, switches;
+--> ANALYZE
+SELECT count(*) FROM guarded
+WHERE t = 1 AND (SELECT n FROM switches WHERE k = 'a') <> 0 AND d > 1000 / (SELECT n FROM switches WHERE k = 'a');
+--> count
+--> 0
+SELECT count(*) FROM guarded WHERE t = 1 AND EXISTS (SELECT FROM switches WHERE k = 'a' AND v <> 'off')
+AND d > (SELECT v::int FROM switches WHERE k = 'a');
+--> count
+--> 0
+SELECT count(*) FROM guarded WHERE t = 1 AND EXISTS (SELECT FROM switches WHERE k = 'b' AND v <> 'off')
+AND d > (SELECT v::int FROM switches WHERE k = 'b');
+--> count
+--> 5

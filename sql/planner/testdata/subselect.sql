@@ -350,3 +350,12 @@ INSERT INTO defaults DEFAULT VALUES;
 SELECT * FROM defaults;
 --> a | b | c | d | e | f | g | h | i | j | k | l | m | n
 --> 0.00 | 0.00 | 1.5 | x | 5 | 1 | 2020-01-01 | {} | t | 1.3 | 0 | 3 | "ab  " | 2020-01-01 10:00:01
+-- An explicit collation on the left of ANY overrides that of the subquery.
+CREATE TABLE spellings (s text COLLATE "POSIX");
+--> CREATE TABLE
+INSERT INTO spellings VALUES ('a');
+--> INSERT 0 1
+SELECT s COLLATE "C" IN (SELECT s FROM spellings) AS equal, s COLLATE "C" > ANY (TABLE spellings) AS greater
+FROM spellings;
+--> equal | greater
+--> t | f

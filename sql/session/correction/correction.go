@@ -4,13 +4,12 @@
 //	misestimated execution ─→ findings ─→ corrected plan ─→ further findings, at most maxCorrections times
 //	repeated expensive one ─→ guesses ──→ guessed plan ───→ the plan that has done least work stays
 //
-// Plans are compared only for equal values of the parameters, because a plan may be bad for a few values and its
-// replacement far worse for the others. Other values get a correction only after the original plan has failed them too,
-// unless it is cheap and the original has failed most values.
+// Plans are compared only for equal values of the parameters. Even these do not make executions equal, because the data,
+// the time and the tenant of a policy differ. So a plan that has won keeps the original as its fallback, and stays under
+// observation. Unless it is cheap, the original runs before it for a part of its work.
 package correction
 
 import (
-	"math"
 	"slices"
 	"sync"
 
@@ -27,10 +26,12 @@ const (
 	// minGain is how many times less work a plan must do to replace the best one so far. A guess is abandoned unless it
 	// does guessGain times less.
 	minGain, guessGain = 1.5, 2
-	// budgetFactor is how many times the work of the original plan a correction for all values may do.
+	// budgetFactor is how many times the work of the original plan a correction that has won may do.
 	budgetFactor = 2
-	// leadShare is the part of the work of such a correction that the original plan may do before it.
-	leadShare = 0.25
+	// Before a correction, the original plan may do its work divided by leadDivisor, if that is at least minLead.
+	leadDivisor, minLead = 4, 100
+	// An expensive correction without a fallback is forgotten after probeFactor times the work of the original plan.
+	probeFactor = 16
 	// maxTrials is the number of sets of values whose trials are remembered.
 	maxTrials = 8
 	// A correction applies to all values once the plan has been misestimated for minBadValues sets of them. It runs
@@ -61,6 +62,9 @@ type trial struct {
 	// current runs next. best has done least work, namely bestWork.
 	current, best *plan.Findings
 	bestWork      int64
+	// firstWork is that of the execution which began the trial. isCut is set as long as only that has run, if it failed.
+	firstWork int64
+	isCut     bool
 	// known has the findings of all executions, and is nil if none was misestimated.
 	known *plan.Findings
 	// waiting are the plans that have yet to run, and guesses the suppositions that have yet to be added to known.
@@ -68,17 +72,20 @@ type trial struct {
 	// tried has the IDs of the plans that have run.
 	tried       []int64
 	corrections int
-	settled     bool
+	// settled is set once the search has ended. spent is the work of expensive executions without a fallback since.
+	settled bool
+	spent   int64
 }
 
 // Execution describes an execution that has ended.
 type Execution struct {
 	// Values is a hash of the statement's constants and parameters.
 	Values uint64
-	// Used is what Findings returned for it. Plan is the plan.Hinting.TriedID that resulted, and Outcome its outcome.
-	Used    *plan.Findings
-	Plan    int64
-	Outcome plan.Outcome
+	// Used is what Findings returned for it. Plan and HasFallback are as in the plan.Hinting that resulted.
+	Used        *plan.Findings
+	Plan        int64
+	HasFallback bool
+	Outcome     plan.Outcome
 	// Found is nil unless the plan was misestimated. Guesses are suppositions that could lead to a better one.
 	Found   *plan.Findings
 	Guesses []*plan.Findings
@@ -131,21 +138,28 @@ func (c *Corrector) Report(e Execution) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch t := c.trialOf(e.Values); {
-	case t != nil && !t.settled && e.Used == t.current:
-		c.judge(t, e)
 	case t == nil && e.Used == nil:
 		c.judgeOriginal(e)
-	case t == nil && e.Used == c.general && (e.Work >= ExpensiveWork || e.Found != nil):
+	case t == nil && e.Used == c.general:
 		c.judgeGeneral(e)
+	case t == nil || e.Used != t.current:
+	case !t.settled:
+		c.judge(t, e)
+	case e.Used != nil:
+		c.judgeWinner(t, e)
 	}
+}
+
+func (c *Corrector) forget(t *trial) {
+	c.trials = slices.DeleteFunc(c.trials, func(other *trial) bool { return other == t })
 }
 
 // begin returns a new trial for the values of an execution, which it remembers unless no attempts are left. Among the
 // older half of the trials, it prefers to displace one whose values have not been repeated.
 func (c *Corrector) begin(e Execution) *trial {
-	t := &trial{values: e.Values, best: e.Used, bestWork: e.Work, guesses: e.Guesses, tried: []int64{e.Plan}}
-	if e.Failed {
-		t.bestWork = math.MaxInt64
+	t := &trial{
+		values: e.Values, best: e.Used, bestWork: e.Work, firstWork: e.Work, isCut: e.Failed, guesses: e.Guesses,
+		tried: []int64{e.Plan},
 	}
 	if c.attempts >= maxAttempts {
 		return t
@@ -177,19 +191,22 @@ func (c *Corrector) judgeOriginal(e Execution) {
 	if c.bad != minBadValues {
 		return
 	}
-	c.general = e.Found
-	if !e.Failed {
-		c.general = e.Found.Within(budgetFactor*e.Work, nil)
-	}
+	c.general = e.Found.Within(budgetFactor*e.Work, nil)
 	if c.bad < minBadRatio*c.good {
 		c.general = c.general.After(ExpensiveWork)
 	}
 }
 
-// judgeGeneral records an expensive execution with the correction for all values.
+// judgeGeneral records an execution with the correction for all values.
 func (c *Corrector) judgeGeneral(e Execution) {
-	if e.Outcome == plan.Unneeded {
+	switch {
+	case e.Outcome == plan.Unneeded:
 		c.judgeOriginal(Execution{Values: e.Values, Guesses: e.Guesses, Work: e.Work, Failed: e.Failed})
+		return
+	case e.Failed && !e.HasFallback:
+		c.general = nil
+		return
+	case e.Work < ExpensiveWork:
 		return
 	}
 	t := c.begin(e)
@@ -199,16 +216,23 @@ func (c *Corrector) judgeGeneral(e Execution) {
 	}
 	c.advance(t, e.Found)
 
-	lead := max(ExpensiveWork, int64(leadShare*float64(e.Work)))
 	switch hasFailed := e.Found != nil || e.Outcome == plan.Abandoned; {
 	case hasFailed && c.revisions == maxCorrections:
 		c.general = nil
 	case hasFailed:
 		c.revisions++
 		c.general = t.known.Within(max(c.general.Budget, e.Work), nil).After(max(c.general.Lead, ExpensiveWork))
-	case lead > 2*c.general.Lead:
-		c.general = c.general.After(lead)
+	default:
+		c.general = withLead(c.general, max(e.Work, leadDivisor*ExpensiveWork))
 	}
+}
+
+// withLead returns findings whose lead suits an execution with some work. It changes them only for a much longer one.
+func withLead(f *plan.Findings, work int64) *plan.Findings {
+	if lead := work / leadDivisor; lead >= minLead && lead > 2*f.Lead {
+		return f.After(lead)
+	}
+	return f
 }
 
 // judge records the execution of a trial's current plan.
@@ -217,21 +241,49 @@ func (c *Corrector) judge(t *trial, e Execution) {
 		c.attempts++
 	}
 	hasCompleted := e.Outcome == plan.Completed && !e.Failed
-	isBetter := hasCompleted && minGain*float64(e.Work) <= float64(t.bestWork)
 	switch {
 	case e.Used == t.best:
 		t.bestWork = min(t.bestWork, e.Work)
-	case isBetter && e.Used.Guess: // Nothing says that it stays true, so it keeps its fallback.
-		t.best, t.bestWork = e.Used.Within(t.bestWork, t.best), e.Work
-		t.best.Guess = false
-	case isBetter:
-		t.best, t.bestWork, t.guesses = e.Used.With(nil), e.Work, e.Guesses
-	case e.Failed && !e.Used.Guess && e.Found == nil && t.corrections < maxCorrections:
-		t.corrections++ // The error may have another cause, so the plan runs again.
-		return
+	case t.isCut && e.Outcome == plan.Abandoned: // The budget was too small to show anything.
+		c.forget(t)
+	case hasCompleted && (t.isCut || minGain*float64(e.Work) <= float64(t.bestWork)):
+		t.best, t.bestWork = t.winner(e), e.Work
+		if !e.Used.Guess {
+			t.guesses = e.Guesses
+		}
 	}
-	t.tried = append(t.tried, e.Plan)
+	t.tried, t.isCut = append(t.tried, e.Plan), false
 	c.advance(t, e.Found)
+}
+
+// winner returns the findings with which the plan of an execution runs after it has won.
+func (t *trial) winner(e Execution) *plan.Findings {
+	if e.Used.IsEmpty() {
+		return nil
+	}
+	f := e.Used.Within(budgetFactor*t.firstWork, nil)
+	f.Guess = false
+	if e.HasFallback {
+		return withLead(f, e.Work)
+	}
+	return f
+}
+
+// judgeWinner records an execution of the plan that a trial has kept.
+func (c *Corrector) judgeWinner(t *trial, e Execution) {
+	switch {
+	case e.Outcome == plan.Unneeded:
+	case e.Outcome == plan.Abandoned || (e.Failed && !e.HasFallback):
+		c.forget(t)
+	case e.HasFallback:
+		t.best = withLead(t.best, e.Work)
+		t.current = t.best
+	case e.Work >= ExpensiveWork:
+		t.spent += e.Work
+		if t.spent > probeFactor*t.firstWork || e.Work > t.firstWork {
+			c.forget(t)
+		}
+	}
 }
 
 // advance chooses the next plan of a trial, given the findings of its last execution, which may be nil.
@@ -242,11 +294,9 @@ func (c *Corrector) advance(t *trial, found *plan.Findings) {
 		t.waiting = append(t.waiting, t.known)
 	}
 	switch {
-	case len(t.waiting) > 0 && t.bestWork == math.MaxInt64:
-		t.current, t.waiting = t.waiting[0].With(nil), t.waiting[1:]
 	case len(t.waiting) > 0:
 		t.current, t.waiting = t.waiting[0].Within(t.bestWork, t.best), t.waiting[1:]
-	case len(t.guesses) > 0 && c.guesses < maxGuesses && t.bestWork >= ExpensiveWork && t.bestWork < math.MaxInt64:
+	case len(t.guesses) > 0 && c.guesses < maxGuesses && t.bestWork >= ExpensiveWork:
 		c.guesses++
 		t.current, t.guesses = t.known.With(t.guesses[0]).Within(t.bestWork/guessGain, t.best), t.guesses[1:]
 	default:

@@ -17,7 +17,7 @@ import (
 
 // TestScripts runs the scripts in testdata. Each command has a Corrector of its own, and a line for each execution:
 //
-//	VALUES WORK [misestimated] [failed] [abandoned] [unneeded] [guessable] [same]
+//	VALUES WORK [misestimated] [failed] [abandoned] [unneeded] [unhedged] [guessable] [same]
 //
 // guessable stands for two guesses. With same, the first plan that is proposed equals the original.
 // The argument good=N gives the number of earlier executions that went well. The output names the plan that each
@@ -44,7 +44,7 @@ func execute(t *testing.T, c *correction.Corrector, number int, words []string) 
 		t.Fatal(err)
 	}
 	const original = -1
-	e := correction.Execution{Values: uint64(words[0][0]), Plan: original, Work: work}
+	e := correction.Execution{Values: uint64(words[0][0]), Plan: original, Work: work, HasFallback: true}
 	e.Used = c.Findings(e.Values)
 	for _, word := range words[2:] {
 		switch word {
@@ -54,6 +54,8 @@ func execute(t *testing.T, c *correction.Corrector, number int, words []string) 
 			e.Guesses = []*plan.Findings{
 				{EarlyMatches: true, Guess: true}, {Costs: map[plan.AccessKey]float64{{}: 1}, Guess: true},
 			}
+		case "unhedged":
+			e.HasFallback = false
 		case "failed":
 			e.Failed = true
 		case "abandoned":
@@ -107,7 +109,7 @@ func TestPlansDoNotFlap(t *testing.T) {
 		guesses := 0
 		for i := range 2000 {
 			words := []string{string(rune('a' + r.IntN(kinds))), strconv.Itoa(1000 << r.IntN(12))}
-			for _, word := range []string{"misestimated", "guessable", "failed", "abandoned", "same"} {
+			for _, word := range []string{"misestimated", "guessable", "failed", "abandoned", "unhedged", "same"} {
 				if r.IntN(3) == 0 {
 					words = append(words, word)
 				}

@@ -23,14 +23,15 @@ type correctorKey struct {
 	query, plan int64
 }
 
-// corrector belongs to the plan with the ID original. created is a timestamptz.
+// corrector belongs to all plans with the ID of original. created is a timestamptz.
 type corrector struct {
 	*correction.Corrector
-	original, created int64
+	original *Cached
+	created  int64
 }
 
 const (
-	// correctorLifetime is the time after which a corrector is dropped, when a plan next looks for it.
+	// correctorLifetime is the time after which a corrector is dropped.
 	correctorLifetime = time.Hour
 	// correctorBytes estimates the size of a corrector with its findings.
 	correctorBytes = 4 << 10
@@ -49,18 +50,17 @@ func keyOfCorrector(c *Cached, source *Source) correctorKey {
 // correctorOf returns the corrector of an uncorrected plan, or nil. A plan looks for one only if the node has created
 // any since it last did.
 func (pl *Planner) correctorOf(c *Cached, source *Source) *corrector {
-	created := pl.Cache.correctorsCreated.Load()
-	if c.correctorsSeen.Load() == created || !c.Plan.UsesTables {
-		return c.corrector.Load()
+	found, created := c.corrector.Load(), pl.Cache.correctorsCreated.Load()
+	if c.correctorsSeen.Load() != created && c.Plan.UsesTables {
+		found = pl.Cache.correctors.Get(keyOfCorrector(c, source))
+		c.corrector.Store(found)
+		c.correctorsSeen.Store(created)
 	}
-	key := keyOfCorrector(c, source)
-	found := pl.Cache.correctors.Get(key)
 	if found != nil && pl.Types.StatementTime-found.created > correctorLifetime.Microseconds() {
-		pl.Cache.correctors.Forget(key, found)
-		found = nil
+		pl.Cache.correctors.Forget(keyOfCorrector(c, source), found)
+		c.corrector.CompareAndSwap(found, nil)
+		return nil
 	}
-	c.corrector.Store(found)
-	c.correctorsSeen.Store(created)
 	return found
 }
 
@@ -112,7 +112,8 @@ var valueSeed = maphash.MakeSeed()
 func (pl *Planner) Review(c *Cached, source *Source, values []types.Datum, q *exec.Query) (misestimated bool) {
 	owner := c.corrector.Load()
 	e := correction.Execution{
-		Used: c.findings, Plan: c.Plan.TriedID, Outcome: q.Outcome(), Work: q.Work(), Failed: q.Failed(),
+		Used: c.findings, Plan: c.Plan.TriedID, HasFallback: c.Plan.HasFallback,
+		Outcome: q.Outcome(), Work: q.Work(), Failed: q.Failed(),
 	}
 	var unexpected map[catalog.ID]int64
 	isExpensive := e.Work >= correction.ExpensiveWork
@@ -150,19 +151,22 @@ func (pl *Planner) addCorrector(c *Cached, source *Source) *corrector {
 	if known := pl.correctorOf(c, source); known != nil {
 		return known
 	}
-	added := &corrector{correction.New(int(c.goodRuns.Load())), c.Plan.PlanID, pl.Types.StatementTime}
-	pl.Cache.correctors.Put(keyOfCorrector(c, source), added, correctorBytes)
+	added := &corrector{correction.New(int(c.goodRuns.Load())), c, pl.Types.StatementTime}
+	pl.Cache.correctors.Put(keyOfCorrector(c, source), added, correctorBytes+c.Plan.Bytes)
 	pl.Cache.correctorsCreated.Add(1)
 	return added
 }
 
 // Corrects returns the ID of the plan that c replaces because it was misestimated, or 0.
 func (c *Cached) Corrects() int64 {
-	if c.findings == nil || c.corrector.Load().original == c.Plan.PlanID {
+	if c.findings == nil || c.Original().Plan.PlanID == c.Plan.PlanID {
 		return 0
 	}
-	return c.corrector.Load().original
+	return c.Original().Plan.PlanID
 }
+
+// Original returns the plan that a corrected plan replaces, possibly as it was made for other values.
+func (c *Cached) Original() *Cached { return c.corrector.Load().original }
 
 // advise returns the statements that create the indexes which would improve a corrected plan, or "".
 func (pl *Planner) advise(ctx context.Context, n parser.Node, request *Request, p *plan.Plan) (string, error) {

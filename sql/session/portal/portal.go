@@ -201,6 +201,9 @@ func (ps *Set) charge(p *Portal) error {
 func (ps *Set) stop(p *Portal) error {
 	var err error
 	if p.query != nil {
+		if p.shared && p.query.Outcome() == plan.Unneeded && ps.Observer.Plan == p.chosen.Plan {
+			ps.Observer.UsePlan(p.chosen.Original())
+		}
 		if p.shared && ps.Planner.Review(p.chosen, &p.Prepared.Source, p.Parameters, p.query) {
 			ps.Observer.NoteMisestimated(p.chosen.Plan)
 		}
