@@ -485,22 +485,14 @@ func addUnconditional(set *plan.ColumnSet, s plan.Scalar) {
 		set.Add(x.ID)
 	case *plan.Subquery:
 		set.AddAll(x.Outer)
-		plan.VisitChildren(s, func(operand plan.Scalar) { addUnconditional(set, operand) })
-	case *plan.Case:
-		if len(x.Whens) > 0 {
-			addUnconditional(set, x.Whens[0].Condition)
-		}
-	case *plan.Coalesce, *plan.And, *plan.Or:
-		isFirst := true
-		plan.VisitChildren(s, func(operand plan.Scalar) {
-			if isFirst {
-				addUnconditional(set, operand)
-			}
-			isFirst = false
-		})
-	default:
-		plan.VisitChildren(s, func(operand plan.Scalar) { addUnconditional(set, operand) })
 	}
+	i := 0
+	plan.VisitChildren(s, func(operand plan.Scalar) {
+		if !isBranch(s, i) {
+			addUnconditional(set, operand)
+		}
+		i++
+	})
 }
 
 func callsRoutine(s plan.Scalar) bool {

@@ -144,3 +144,9 @@ func (o *optimizer) narrowsCatalog(id plan.ColumnID) bool {
 	m := &o.Metadata[id-1]
 	return o.isCatalogLookup(id) || (m.Source != nil && m.Source.IsVirtual() && m.Source.Virtual.Schema == m.Attribute)
 }
+
+// isCatalogLookup reports whether a system table finds its rows by a column as if that had an index.
+func (o *optimizer) isCatalogLookup(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	return m.Source != nil && m.Source.IsVirtual() && slices.Contains(m.Source.Virtual.Lookups, m.Attribute)
+}

@@ -238,7 +238,7 @@ func (o *optimizer) decorrelate(s plan.Scalar, input plan.Node) (plan.Scalar, pl
 		return s, input
 	}
 	d := decorrelation{o: o, input: input, available: plan.ColumnSetOf(input.Output()...)}
-	s = d.replace(s, false)
+	s = d.replace(s, guard{})
 	return s, d.input
 }
 
@@ -249,36 +249,19 @@ type decorrelation struct {
 	available plan.ColumnSet // the columns of the original input
 }
 
-// replace decorrelates the subqueries in s. guarded is true if s is evaluated only conditionally, as a branch of CASE
-// is.
-func (d *decorrelation) replace(s plan.Scalar, guarded bool) plan.Scalar {
-	return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
-		switch e := x.(type) {
-		case *plan.Case:
-			c := &plan.Case{T: e.T}
-			for i, w := range e.Whens {
-				c.Whens = append(c.Whens, plan.When{
-					Condition: d.replace(w.Condition, guarded || i > 0), Result: d.replace(w.Result, true),
-				})
-			}
-			if e.Else != nil {
-				c.Else = d.replace(e.Else, true)
-			}
-			return c
-		case *plan.Coalesce:
-			c := &plan.Coalesce{T: e.T}
-			for i, a := range e.Arguments {
-				c.Arguments = append(c.Arguments, d.replace(a, guarded || i > 0))
-			}
-			return c
-		case *plan.Subquery:
-			return d.subquery(e, guarded)
-		}
-		return nil
-	})
+// replace decorrelates the subqueries in s, which is evaluated under g.
+func (d *decorrelation) replace(s plan.Scalar, g guard) plan.Scalar {
+	if e, ok := s.(*plan.Subquery); ok {
+		return d.subquery(e, g)
+	}
+	i := -1
+	return plan.MapChildren(s, func(operand plan.Scalar) plan.Scalar {
+		i++
+		return d.replace(operand, g.within(s, i))
+	}, nil)
 }
 
-func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
+func (d *decorrelation) subquery(e *plan.Subquery, g guard) plan.Scalar {
 	o := d.o
 	if len(e.Outer) == 0 || !plan.ColumnSetOf(e.Outer...).SubsetOf(d.available) || plan.NodeIsVolatile(e.Query) {
 		return e
@@ -293,7 +276,7 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 		return e
 	}
 	own := columnsWithin(e.Query)
-	if own.Intersects(o.joinedColumns) || (guarded && !o.needsFullScanPerRow(e)) {
+	if own.Intersects(o.joinedColumns) || (g.isConditional && !o.joinsDespite(e, g)) {
 		return e
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
@@ -329,36 +312,6 @@ func (o *optimizer) mayChangeSettings() bool {
 	}
 	return firesTriggers(o.logical.Root) ||
 		plan.AnyNodeScalar(o.logical.Root, func(s plan.Scalar) bool { return plan.AnyCall(s, changes) })
-}
-
-// needsFullScanPerRow reports whether each run of the correlated subquery e would scan all its rows, because it equates
-// plain outer columns with columns that have no index. Such a subquery is turned into a join even in a branch of CASE
-// that may rarely be taken. The join costs no more than one run of the subquery, and since the outer operands are plain
-// columns, it evaluates nothing that could fail for rows which do not take the branch.
-func (o *optimizer) needsFullScanPerRow(e *plan.Subquery) bool {
-	rows := o.normalizedQuery(e)
-	if p, ok := rows.(*plan.Project); ok {
-		rows = p.Input
-	}
-	if agg, ok := rows.(*plan.Aggregate); ok {
-		rows = agg.Input
-	}
-	grouped, on, ok := o.pullUpUnindexed(rows)
-	if !ok || slices.ContainsFunc(grouped.GroupBy, o.isCatalogLookup) {
-		return false
-	}
-	return !slices.ContainsFunc(slices.Concat(on, e.Left), func(s plan.Scalar) bool {
-		if mine, outer, _ := o.correlation(s, plan.ColumnSetOf(grouped.GroupBy...)); mine != nil {
-			s = outer
-		}
-		return comparedColumn(plan.StripTextCast(s)) == 0
-	})
-}
-
-// isCatalogLookup reports whether a system table finds its rows by a column as if that had an index.
-func (o *optimizer) isCatalogLookup(id plan.ColumnID) bool {
-	m := &o.Metadata[id-1]
-	return m.Source != nil && m.Source.IsVirtual() && slices.Contains(m.Source.Virtual.Lookups, m.Attribute)
 }
 
 // countOf returns count(*) over the rows for which the column filter is true, or over all rows if filter is 0.
