@@ -474,3 +474,36 @@ func TestRowsFromTheScanCacheAreCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestValuesOutsideAPartialIndexShareAPlan(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, owner int, code varchar(9), note text)
+			WITH (autovacuum_enabled = off);
+		INSERT INTO job SELECT i, i, i FROM generate_series(1, 2000) i; ANALYZE job`)
+	for _, one := range []struct{ predicate, condition string }{
+		{"owner = 7", "owner = $1"}, {"owner = 7", "$1::bigint = owner"}, {"owner IN (7, 8)", "owner = $1"},
+		{"owner < 9", "owner = $1"}, {"owner < 9", "owner BETWEEN $1 AND $1 + 1"},
+		{"owner < 9", "owner IN ($1, $1 + 1)"}, {"owner IN (6, 7, 8)", "owner IN ($1, $1 + 1)"},
+		{"code IN ('7', '8')", "code = $1::text"}, {"code IN ('7', '8')", "code IN ($1::text, '8')"},
+		{"owner = 7 OR note = ''", "owner = $1"}, {"owner > 0 AND owner < 9", "owner = $1"},
+	} {
+		sqltest.Run(t, c, "CREATE INDEX part ON job (id) WHERE "+one.predicate)
+		sqltest.Run(t, c, "PREPARE p (int) AS SELECT count(note) FROM job WHERE "+one.condition)
+		for owner := 100; owner < 103; owner++ {
+			sqltest.Run(t, c, fmt.Sprintf("EXECUTE p (%d)", owner))
+		}
+		if shown := sqltest.Explain(t, c, "EXECUTE p (104)"); !strings.Contains(shown, "$1") {
+			t.Errorf("%+v: another value has a plan of its own:\n%s", one, shown)
+		}
+		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, "EXECUTE p (7)") }); read > 100 {
+			t.Errorf("%+v: a value within the index reads %d entries", one, read)
+		}
+		sqltest.Run(t, c, "DEALLOCATE p; DROP INDEX part")
+	}
+	sqltest.Run(t, c, "CREATE INDEX ON job (id) WHERE owner IN (7, 8, NULL)")
+	sqltest.Script(t, c, `
+		SELECT count(*) FROM job WHERE owner IN (7, 9) -> (2)
+		SELECT count(*) FROM job WHERE owner = ANY ('{8,9,NULL}') -> (2)
+		SELECT count(*) FROM job WHERE owner NOT IN (7, 8) -> (1998)
+		SELECT count(*) FROM job WHERE owner = ALL ('{}') -> (2000)`)
+}

@@ -120,6 +120,8 @@ type optimizer struct {
 	// assumed holds the estimates that depend on parameters, and ofOneRow the columns of the scans that find one row.
 	assumed  []assumedRows
 	ofOneRow plan.ColumnSet
+	// unmatched identifies the elements of plan.Assumptions.Unmatched.
+	unmatched []unmatchedIndex
 	// replanning is the current nesting depth of addParameterizedJoin, which maxReplanning limits.
 	replanning int
 	// joiningNearest is set while joinNearestFirst plans a join again, which it must not do recursively.

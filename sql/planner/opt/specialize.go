@@ -18,7 +18,7 @@ import (
 //	id % $1 = $2                     the value may make an expression equal to the key of an index
 //
 // A plan without values records that it needs them. Any other replaces these parameters by their values, as PostgreSQL
-// does for all parameters, and records them in plan.Assumptions.
+// does for all parameters, and records them in plan.Assumptions. It keeps those that do not match a partial index.
 
 // specialize returns the conditions with the values of the parameters substituted where that may enable an index.
 // specializeScan handles the predicates of partial indexes.
@@ -59,17 +59,44 @@ func (o *optimizer) specializeScan(scan *plan.Scan) []plan.Scalar {
 	}
 	var decisive plan.ColumnSet
 	for _, ix := range scan.Table.PublicIndexes() {
-		if ix.Predicate != 0 {
-			decisive.AddAll(o.decisiveColumns(scan, ix))
+		if parts := o.decisiveParts(scan, ix); len(parts) > 0 && o.mayMatch(scan, ix, parts) {
+			decisive.Union(plan.ColumnsOf(parts...))
 		}
 	}
 	return o.rewriteWithValues(scan.Filter,
 		func(c plan.Scalar) bool { return plan.ColumnsOf(c).Intersects(decisive) }, o.withValues)
 }
 
-// decisiveColumns returns the columns in those parts of an index's predicate that a scan's conditions do not yet imply.
-// It returns none if no values could imply one of the parts.
-func (o *optimizer) decisiveColumns(scan *plan.Scan, ix *catalog.Index) (columns []plan.ColumnID) {
+// mayMatch reports whether the values of the parameters may imply the given parts of an index's predicate. If not, it
+// records that assumption.
+func (o *optimizer) mayMatch(scan *plan.Scan, ix *catalog.Index, parts []plan.Scalar) bool {
+	if !o.hasValues() {
+		return true
+	}
+	test := o.implicationTest(scan.Filter, parts)
+	if test(o.logical.Types, o.options.Values) {
+		return true
+	}
+	if key := (unmatchedIndex{ix, scan.Relation, len(scan.Filter)}); !slices.Contains(o.unmatched, key) {
+		assumptions := &o.logical.Plan.Assumptions
+		o.unmatched, assumptions.Unmatched = append(o.unmatched, key), append(assumptions.Unmatched, test)
+	}
+	return false
+}
+
+// unmatchedIndex identifies an assumption of mayMatch, which the search can make many times.
+type unmatchedIndex struct {
+	index      *catalog.Index
+	relation   plan.RelationID
+	conditions int
+}
+
+// decisiveParts returns those parts of an index's predicate that a scan's conditions do not yet imply. It returns none
+// if no values could imply one of the parts.
+func (o *optimizer) decisiveParts(scan *plan.Scan, ix *catalog.Index) (parts []plan.Scalar) {
+	if ix.Predicate == 0 {
+		return nil
+	}
 	predicate := o.indexExpression(scan, ix.Predicate)
 	if predicate == nil {
 		return nil
@@ -83,9 +110,9 @@ func (o *optimizer) decisiveColumns(scan *plan.Scan, ix *catalog.Index) (columns
 		if _, testsNull := part.(*plan.IsNull); testsNull || !slices.ContainsFunc(scan.Filter, mayImply) {
 			return nil
 		}
-		columns = append(columns, used.IDs()...)
+		parts = append(parts, part)
 	}
-	return columns
+	return parts
 }
 
 // rewriteWithValues applies rewrite to the conditions with parameters that needsValues selects. Without values, it only

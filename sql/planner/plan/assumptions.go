@@ -15,6 +15,9 @@ type Assumptions struct {
 	Values []AssumedValue
 	// Rows lists the estimates that depend on parameters. The plan may be slow if one of them is far off.
 	Rows []AssumedRows
+	// Unmatched has a function for each partial index that the plan does without, because the values do not imply its
+	// predicate. It reports whether other values might, and is safe for concurrent use.
+	Unmatched []func(*types.Context, []types.Datum) bool
 	// Strict is set if the plan costs so much more than planning that it is reused only for nearly equal estimates.
 	Strict bool
 }
@@ -56,6 +59,11 @@ func (a *Assumptions) Hold(c *types.Context, values []types.Datum) bool {
 			return false
 		}
 	}
+	for _, mayMatch := range a.Unmatched {
+		if mayMatch(c, values) {
+			return false
+		}
+	}
 	loose, most := 0, float64(similarFactor)
 	if a.Strict {
 		most = strictFactor
@@ -90,4 +98,5 @@ func (a *Assumptions) CanHold() bool {
 func (a *Assumptions) Add(other *Assumptions) {
 	a.NeedsValues, a.Strict = a.NeedsValues || other.NeedsValues, a.Strict || other.Strict
 	a.Values, a.Rows = append(a.Values, other.Values...), append(a.Rows, other.Rows...)
+	a.Unmatched = append(a.Unmatched, other.Unmatched...)
 }

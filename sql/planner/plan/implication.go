@@ -52,25 +52,51 @@ func (r prover) impliedBy(predicate, c Scalar) bool {
 		return r.implied(predicate, x.Arguments)
 	case *Or:
 		return !slices.ContainsFunc(x.Arguments, func(arm Scalar) bool { return !r.implied(predicate, []Scalar{arm}) })
-	case *InList:
-		if !x.Negated && len(x.Items) > 0 {
-			return !slices.ContainsFunc(x.Items, func(item Scalar) bool {
-				equal, err := r.Operator("=", x.Left, item)
-				return err != nil || !r.implied(predicate, []Scalar{equal})
-			})
-		}
 	}
-	switch p := predicate.(type) {
-	case *IsNull:
+	if equalities := ListEqualities(c); equalities != nil {
+		return r.impliedBy(predicate, &Or{Arguments: equalities})
+	}
+	if p, ok := predicate.(*IsNull); ok {
 		return p.Negated && p.Argument.Type().Family != types.TupleFamily && impliesNotNull(c, p.Argument)
-	case *InList:
-		// x = 1 implies x IN (1, 2).
-		return !p.Negated && slices.ContainsFunc(p.Items, func(item Scalar) bool {
-			equal, err := r.Operator("=", p.Left, item)
-			return err == nil && r.impliedBy(equal, c)
-		})
+	}
+	if equalities := ListEqualities(predicate); equalities != nil { // x = 1 implies x IN (1, 2).
+		return slices.ContainsFunc(equalities, func(equal Scalar) bool { return r.impliedBy(equal, c) })
 	}
 	return r.comparisonImplied(predicate, c)
+}
+
+// maxListedElements is the length of the longest array that ListEqualities takes apart.
+const maxListedElements = 100
+
+// ListEqualities returns the equalities whose disjunction is s, if that is x IN (…) or x = ANY (a constant array), and
+// otherwise nil. The second is the form in which the first is stored, as in the predicate of an index.
+func ListEqualities(s Scalar) (equalities []Scalar) {
+	add := func(equal *types.Bound, left, item Scalar) {
+		equalities = append(equalities, &Call{Function: equal, Arguments: []Scalar{left, item}, Operator: "="})
+	}
+	switch x := s.(type) {
+	case *InList:
+		if !x.Negated {
+			for _, item := range x.Items {
+				add(x.Equal, x.Left, item)
+			}
+		}
+	case *AnyAll:
+		array, ok := x.Array.(*Constant)
+		if !ok || x.All || !x.Operator.IsEquality() || array.Value.Null || array.T.Family != types.ArrayFamily {
+			return nil
+		}
+		t, elements := array.T.Elem, array.Value.Array().Elems
+		if left := x.Left.Type(); left.OID == t.OID { // It has the collation of the comparison.
+			t = left.WithTypmod(-1)
+		}
+		if len(elements) <= maxListedElements {
+			for _, element := range elements {
+				add(x.Operator, x.Left, &Constant{Value: element, T: t})
+			}
+		}
+	}
+	return equalities
 }
 
 // impliesNotNull reports whether the condition c implies that value is not NULL.
@@ -107,9 +133,9 @@ func isNullWith(s, value Scalar) bool {
 	return false
 }
 
-// comparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left. A test
-// of a boolean column, such as NOT done, counts as done = false. value is nil for any other expression.
-func comparison(s Scalar) (value Scalar, operator types.Comparison, constant *Constant) {
+// ConstantComparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left.
+// A test of a boolean column, such as NOT done, counts as done = false. value is nil for any other expression.
+func ConstantComparison(s Scalar) (value Scalar, operator types.Comparison, constant *Constant) {
 	tested, truth := s, true
 	switch x := s.(type) {
 	case *Not:
@@ -135,23 +161,29 @@ func comparison(s Scalar) (value Scalar, operator types.Comparison, constant *Co
 	return nil, "", nil
 }
 
-// implications maps the operators {A, B} to the operator C for which "a C b" guarantees that "x A a" implies "x B b".
+// ImplyingOperator returns the operator C for which "a C b" guarantees that "x A a" implies "x B b", if there is one.
 // For example, x < a implies x < b if a <= b.
+func ImplyingOperator(a, b types.Comparison) (string, bool) {
+	needed, ok := implications[[2]types.Comparison{a, b}]
+	return needed, ok
+}
+
 var implications = map[[2]types.Comparison]string{
 	{"=", "="}: "=", {"=", "<>"}: "<>", {"=", "<"}: "<", {"=", "<="}: "<=", {"=", ">"}: ">", {"=", ">="}: ">=",
-	{"<", "<"}: "<=", {"<", "<="}: "<=", {"<", "<>"}: "<=",
+	{"<>", "<>"}: "=",
+	{"<", "<"}:   "<=", {"<", "<="}: "<=", {"<", "<>"}: "<=",
 	{"<=", "<"}: "<", {"<=", "<="}: "<=", {"<=", "<>"}: "<",
 	{">", ">"}: ">=", {">", ">="}: ">=", {">", "<>"}: ">=",
 	{">=", ">"}: ">", {">=", ">="}: ">=", {">=", "<>"}: ">",
 }
 
 func (r prover) comparisonImplied(predicate, c Scalar) bool {
-	x, a, left := comparison(c)
-	y, b, right := comparison(predicate)
+	x, a, left := ConstantComparison(c)
+	y, b, right := ConstantComparison(predicate)
 	if x == nil || y == nil || !EqualScalars(x, y) {
 		return false
 	}
-	needed, ok := implications[[2]types.Comparison{a, b}]
+	needed, ok := ImplyingOperator(a, b)
 	if !ok {
 		return false
 	}
