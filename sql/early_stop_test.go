@@ -1,6 +1,7 @@
 package sql_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -201,4 +202,50 @@ func TestConditionsOnKeysKeepTheirMeaning(t *testing.T) {
 		SELECT count(*) FROM a WHERE NOT EXISTS (SELECT FROM b WHERE k = a.k AND k > 5) -> (2)
 		SELECT count(*) FROM b WHERE k = 0 AND 10 / k > 1 -> (0)
 		SELECT count(*) FROM b WHERE n = 1.0 AND n::text = '1.00' -> (1)`)
+}
+
+func TestSubqueriesInBranches(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int, w int);
+		INSERT INTO t SELECT i, i, i % 500 FROM generate_series(1, 1000) i; ANALYZE t;
+		CREATE VIEW v AS SELECT *, (SELECT count(*) FROM t b WHERE b.w > a.w AND b.k <> a.k) n FROM t a`)
+	check := func(query string, most int) {
+		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, query) }); read > most {
+			t.Errorf("%s reads %d entries:\n%s", query, read, sqltest.Explain(t, c, query))
+		}
+	}
+	for _, unreached := range []string{
+		"k > 0 OR %s", "k < 0 AND %s", "k = k OR %s", "CASE WHEN k < 0 THEN %s END", "coalesce(k > 0, %s)",
+	} {
+		for _, subquery := range []string{"n > 0", "(SELECT count(*) FROM t b WHERE b.w > v.w) > 0"} {
+			branch := fmt.Sprintf(unreached, subquery)
+			check("SELECT "+branch+" FROM v WHERE id < 20", 20)
+			check("SELECT id FROM v WHERE id < 20 AND ("+branch+") IS NOT NULL", 20)
+		}
+	}
+	check("SELECT k > 0 OR (SELECT max(k) FROM t b WHERE b.id = a.k) > 0 FROM t a", 1000)
+	// The estimate of the second condition is wrong, because no row satisfies it.
+	for _, first := range []string{"k < 0", "k + 0 <> k"} {
+		for _, correlation := range []string{"b.w = a.k", "b.w = a.k + 1", "b.w = a.w AND b.k <> a.k"} {
+			check("SELECT id FROM t a WHERE "+first+" OR EXISTS (SELECT FROM t b WHERE "+correlation+")", 3000)
+		}
+	}
+}
+
+func TestExpensiveConditionFollowsASelectiveJoin(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE article (id int PRIMARY KEY, body text);
+		CREATE TABLE event (id int PRIMARY KEY, article int, note text); CREATE INDEX ON event (article);
+		INSERT INTO article SELECT i, 'word ' || i FROM generate_series(1, 1000) i;
+		INSERT INTO event SELECT i, i % 1000 + 1, i FROM generate_series(1, 5000) i; ANALYZE;
+		CREATE FUNCTION is_rare(text) RETURNS bool STABLE LANGUAGE plpgsql AS 'BEGIN RETURN false; END'`)
+	for condition, isExpensive := range map[string]bool{
+		"to_tsvector('english', body) @@ 'rare'": true, "is_rare(body) = (body = '')": true, "body = 'rare'": false,
+	} {
+		shown := sqltest.Explain(t, c,
+			"SELECT a.id FROM event e JOIN article a ON a.id = e.article WHERE note = '7' AND "+condition)
+		if strings.Contains(shown, "Seq Scan on event") != isExpensive {
+			t.Errorf("the plan for %s is\n%s", condition, shown)
+		}
+	}
 }

@@ -106,6 +106,8 @@ const (
 	CastsToText
 	// FillsRows is for a function that computes the fields of a row type, and leaves their domains unchecked.
 	FillsRows
+	// Expensive is for a function that takes about a hundred times as long as an operator, as a user-defined one does.
+	Expensive
 
 	// IgnoresOrder is for an aggregate whose result does not depend on the order of its rows, except for rounding and
 	// for the choice among equal values.

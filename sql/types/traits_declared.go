@@ -36,6 +36,8 @@ var declarations = []Declaration{
 	{0, Total | CastsToText, "textanycat anytextcat"},
 	{0, CastsToText, "quote_literal quote_nullable"},
 	{0, FillsRows, `json_populate_record json_populate_recordset jsonb_populate_record jsonb_populate_recordset`},
+	{0, Expensive, `to_tsvector json_to_tsvector jsonb_to_tsvector to_tsquery plainto_tsquery phraseto_tsquery
+		websearch_to_tsquery ts_headline ts_match_tt ts_match_tq`},
 	{ByteLength, Total, "octet_length(text) octet_length(bytea)"},
 	{ArrayElements, 0, "unnest(anyarray)"},
 	{IntegerSeries, 0, `generate_series(int4,int4) generate_series(int4,int4,int4) generate_series(int8,int8)

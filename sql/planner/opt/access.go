@@ -404,7 +404,7 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 		method |= plan.FullScans
 	}
 	penalty := o.penalty(method)
-	costed(s, rows, penalty+startCost, penalty+startCost+spanCost+fetched*width)
+	costed(s, rows, penalty+startCost, penalty+startCost+spanCost+fetched*width+o.filterCost(filter, fetched))
 	if r.fraction < 1 && rows*r.fraction >= 1 {
 		s.LimitHint = int64(rows * r.fraction)
 	}
@@ -455,11 +455,11 @@ func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched,
 	if s.Spans == nil {
 		penalty += o.penalty(plan.FullScans)
 	}
-	costed(s, found, penalty+startCost, penalty+startCost+spanCost+fetched*0.8)
+	costed(s, found, penalty+startCost, penalty+startCost+spanCost+fetched*0.8+o.filterCost(s.Filter, fetched))
 	join.Input = s
 	// The cost of the filter favors an index whose spans enforce more conditions, even if they seem to exclude nothing.
 	each := lookupCost + compareCost*float64(len(join.Filter))
-	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*each)
+	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*each+o.filterCost(join.Filter, found))
 }
 
 // arrayOfKeys returns a condition of a scan if it has the form column = ANY (array), where an index begins with the

@@ -133,7 +133,8 @@ func (o *optimizer) addFetch(
 	n := &plan.IndexJoin{
 		Origin: scan.Origin, Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter,
 	}
-	c.add(costed(n, o.rowsOf(g), penalty+e.Startup+startCost, penalty+e.Cost+startCost+e.Rows*lookupCost))
+	total := penalty + e.Cost + startCost + e.Rows*lookupCost + o.filterCost(filter, e.Rows)
+	c.add(costed(n, o.rowsOf(g), penalty+e.Startup+startCost, total))
 }
 
 // addIndexIntersection adds a candidate that intersects two single-column indexes, each constrained to one value. Both

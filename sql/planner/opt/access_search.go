@@ -286,7 +286,8 @@ func (o *optimizer) addSearch(c *candidates, g *group, scan *plan.Scan) {
 		Search: search.Search, Origin: scan.Origin,
 	}
 	startup := o.searchPenalty() + startCost*float64(1+search.conditions)
-	total := startup + o.tableRows(scan.Table)*search.selectivity*lookupCost
+	found := o.tableRows(scan.Table) * search.selectivity
+	total := startup + found*lookupCost + o.filterCost(s.Filter, found)
 	c.add(o.withFoundCost(costed(s, o.rowsOf(g), startup, total)))
 }
 

@@ -150,7 +150,7 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	startup, total := penalty+l.Startup+startCost, penalty+l.Cost+startCost+l.Rows*lookupCost+found
 	if covers(scan, j.Index) {
 		j.Columns, j.On = scan.Columns, rest
-		return costed(j, rows, startup, total)
+		return costed(j, rows, startup, total+o.filterCost(rest, found))
 	}
 	if j.Kind != plan.Inner {
 		return nil
@@ -166,10 +166,10 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	fetch.PrimaryKey, j.Columns = o.primaryKey(scan.Table, j.Columns)
 	missing := plan.ColumnSetOf(plan.TableColumnIDs(fetch.Columns)...)
 	j.On, fetch.Filter = splitFetched(rest, missing)
-	costed(j, found, startup, total)
+	costed(j, found, startup, total+o.filterCost(j.On, found))
 	fetch.Input = j
 	fetch.Keep = plan.UniqueIDs(j.Output())
-	return costed(fetch, rows, startup+startCost, total+startCost+found*lookupCost)
+	return costed(fetch, rows, startup+startCost, total+startCost+found*lookupCost+o.filterCost(rest, found))
 }
 
 // primaryKey returns the plan's column IDs for the primary key of t. The parameter read lists the columns that a scan

@@ -72,7 +72,7 @@ func (o *optimizer) addHashJoin(c *candidates, g *group, p *joinPair, kind plan.
 	l, r := left.Estimated(), right.Estimated()
 	penalty := o.penalty(plan.HashJoins)
 	startup := penalty + l.Startup + r.Cost + r.Rows*hashCost
-	total := startup + l.Cost - l.Startup + l.Rows*probeCost + g.rows*0.1
+	total := startup + l.Cost - l.Startup + l.Rows*probeCost + g.rows*0.1 + o.matchingCost(p, l.Rows*r.Rows)
 	if c.cannotWin(startup, total) {
 		return
 	}
@@ -133,7 +133,7 @@ func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, rig
 	l, r := j.Left.Estimated(), j.Right.Estimated()
 	penalty := o.penalty(plan.MergeJoins)
 	startup := penalty + l.Startup + r.Startup
-	total := penalty + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1
+	total := penalty + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1 + o.matchingCost(p, l.Rows*r.Rows)
 	startup += (total - startup) * unmatchedShare
 	if !c.cannotWin(startup, total) {
 		c.add(costed(j, g.rows, startup, total))
@@ -224,7 +224,8 @@ func (o *optimizer) addNestedLoopOf(c *candidates, g *group, p *joinPair, left, 
 	l, r := left.Estimated(), right.Estimated()
 	penalty := o.penalty(plan.NestedLoops)
 	startup := penalty + l.Startup + r.Cost
-	total := startup + l.Cost - l.Startup + math.Max(1, l.Rows)*math.Max(1, r.Rows)*compareCost + g.rows*0.1
+	pairs := math.Max(1, l.Rows) * math.Max(1, r.Rows)
+	total := startup + l.Cost - l.Startup + pairs*compareCost + g.rows*0.1 + o.filterCost(p.on, pairs)
 	if c.cannotWin(startup, total) {
 		return
 	}

@@ -187,7 +187,8 @@ func (c *candidates) add(n plan.Node) {
 	c.o.Poll()
 	if len(c.after) > 0 {
 		e := n.Estimated()
-		n = costed(&plan.Filter{Input: n, Conditions: c.after}, e.Rows, e.Startup, e.Cost)
+		n = costed(&plan.Filter{Input: n, Conditions: c.after}, e.Rows, e.Startup,
+			e.Cost+c.o.filterCost(c.after, e.Rows))
 	}
 	if len(c.order) > 0 {
 		n = c.o.sorted(n, c.order, c.fraction)

@@ -25,7 +25,7 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 		e := in.Estimated()
 		c.add(
 			costed(&plan.Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup,
-				e.Cost+e.Rows*0.1),
+				e.Cost+e.Rows*0.1+o.filterCost(x.Conditions, e.Rows)),
 		)
 	case *plan.Project:
 		o.addProject(c, g, x)

@@ -169,11 +169,23 @@ func HeightOf(s Scalar) (height int) {
 // expression. Without this limit, repeated substitution could build a tree deep enough to overflow the stack.
 func TooHighToSubstitute(s Scalar) bool { return HeightOf(s) > maxSubstitutedHeight }
 
-// The costs of a subquery and of a user-defined function in EvaluationCost.
+// The costs of a subquery and of an expensive function in EvaluationCost.
 const (
-	subqueryEvaluationCost = 1000
-	routineEvaluationCost  = 100
+	subqueryEvaluationCost  = 1000
+	expensiveEvaluationCost = 100
 )
+
+func isExpensive(f *types.Bound) bool { return f.Routine != nil || f.Has(types.Expensive) }
+
+// ExpensiveCost returns the part of the EvaluationCost of s that is due to expensive functions of the row's columns.
+func ExpensiveCost(s Scalar) int {
+	n := 0
+	if call, ok := s.(*Call); ok && isExpensive(call.Function) && !ColumnsOf(s).Empty() {
+		n = expensiveEvaluationCost
+	}
+	VisitChildren(s, func(x Scalar) { n += ExpensiveCost(x) })
+	return n
+}
 
 // EvaluationCost roughly estimates the cost of evaluating s once, as a number of function calls.
 func EvaluationCost(s Scalar) int {
@@ -181,8 +193,8 @@ func EvaluationCost(s Scalar) int {
 	switch x := s.(type) {
 	case *Call:
 		n = 1
-		if x.Function.Routine != nil {
-			n = routineEvaluationCost
+		if isExpensive(x.Function) {
+			n = expensiveEvaluationCost
 		}
 	case *Distinct, *NullIf:
 		n = 1
