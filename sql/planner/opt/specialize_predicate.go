@@ -99,7 +99,8 @@ func parameterComparison(c plan.Scalar) (compared plan.Scalar, operator types.Co
 			compared, operator, operand = x.Left, x.Operator.Comparison(), x.Array
 		}
 	case *plan.Call:
-		if operator = x.Function.Comparison(); operator != "" {
+		operator = x.Function.Comparison()
+		if operator != "" {
 			compared, operand = x.Arguments[0], x.Arguments[1]
 			if hasParameter(compared) {
 				compared, operator, operand = operand, operator.Commuted(), compared
