@@ -115,8 +115,9 @@ func (o *optimizer) addMergeUnion(c *candidates, g *group, x *plan.SetOperation)
 	}
 	n.Left, n.Right = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
-	// If both inputs must be sorted first, one sort is simpler.
-	if l.Startup+r.Startup >= (l.Cost+r.Cost)/2 || !o.Apply(plan.MergeUnion) {
+	// If both inputs must be sorted first, one sort is simpler, unless its plan violates a hint.
+	mustSort := l.Startup+r.Startup >= (l.Cost+r.Cost)/2
+	if (mustSort && c.violations == 0) || !o.Apply(plan.MergeUnion) {
 		return
 	}
 	merged := costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost)

@@ -181,7 +181,7 @@ func (c *checker) contents(s *session) (rows [][]string) {
 // isConstraintError reports whether an error is a legitimate outcome of a generated modification. If several rows are
 // at fault, either of their errors is correct.
 func isConstraintError(code string) bool {
-	return strings.HasPrefix(code, "23") || code == "42501" || code == "44000" || code == "21000"
+	return strings.HasPrefix(code, "23") || slices.Contains([]string{"42501", "44000", "21000", "22001"}, code)
 }
 
 // expected returns PostgreSQL's result or error, and the types of its columns. usable is false if an exemption applies.
