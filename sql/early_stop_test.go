@@ -224,6 +224,11 @@ func TestSubqueriesInBranches(t *testing.T) {
 		}
 	}
 	check("SELECT k > 0 OR (SELECT max(k) FROM t b WHERE b.id = a.k) > 0 FROM t a", 1000)
+	shown := sqltest.Explain(t, c, `SELECT FROM t a
+		WHERE (k + w) % 7 = k OR (SELECT count(*) FROM t b WHERE b.id = a.w AND b.k > a.k) > 0`)
+	if !strings.Contains(shown, "SubPlan") {
+		t.Errorf("a subquery with an inequality has become a join because of a guess:\n%s", shown)
+	}
 	// The estimate of the second condition is wrong, because no row satisfies it.
 	for _, first := range []string{"k < 0", "k + 0 <> k"} {
 		for _, correlation := range []string{"b.w = a.k", "b.w = a.k + 1", "b.w = a.w AND b.k <> a.k"} {

@@ -295,7 +295,8 @@ func TestAttemptsAreBounded(t *testing.T) {
 	const query = `SELECT id FROM purchase p
 		WHERE EXISTS (SELECT FROM item WHERE purchase = p.id AND tenant = p.tenant)`
 	for _, rest := range []string{
-		"ORDER BY id DESC LIMIT 2", "ORDER BY id DESC LIMIT 1500", "AND id > 3000 LIMIT 1", "ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED",
+		"ORDER BY id DESC LIMIT 2", "ORDER BY id DESC LIMIT 1500", "AND id > 3000 LIMIT 1",
+		"ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED",
 		"AND random() < 2 ORDER BY id DESC LIMIT 2",
 		"AND id + 0 = id AND EXISTS (SELECT FROM item WHERE n + 0 = p.id - 2998) ORDER BY id LIMIT 1 FOR UPDATE",
 	} {
@@ -365,23 +366,24 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 	sqltest.Script(t, c, "SELECT calls, corrects FROM cairn.plan_history WHERE query ~ '^SELECT at FROM' -> (6,NULL)")
 }
 
-// Only another plan would convert the text of the row that no order refers to.
+// Only another plan would test a condition for the row that no purchase refers to.
 func TestCorrectionsDoNotFail(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE amount (id int PRIMARY KEY, v text);
+	sqltest.Run(t, c, `CREATE TABLE amount (id int PRIMARY KEY, v text, n int, wide numeric);
 		CREATE TABLE purchase (id int PRIMARY KEY, batch int, amount int, note text) WITH (autovacuum_enabled = off);
-		INSERT INTO amount SELECT i, CASE WHEN i = 3000 THEN 'n/a' ELSE '1' END FROM generate_series(1, 3000) i;
+		INSERT INTO amount SELECT i, 1, 1, 1 FROM generate_series(1, 2999) i;
+		INSERT INTO amount VALUES (3000, 'n/a', 2e9, 1e400);
 		INSERT INTO purchase SELECT i, i, 1 FROM generate_series(1, 3000) i; CREATE INDEX ON purchase (batch); ANALYZE;
 		INSERT INTO purchase SELECT i, i % 4, 1 + i % 2999 FROM generate_series(3001, 9000) i`)
-	const condition = " WHERE amount.id = amount AND batch = %d AND v::int > 0"
-	for _, format := range []string{
-		"SELECT count(*) FROM purchase, amount" + condition,
-		"SELECT purchase.id FROM purchase, amount" + condition,
-		"SELECT random() FROM purchase, amount" + condition,
-		"UPDATE purchase SET note = v FROM amount" + condition,
+	for _, start := range []string{
+		"SELECT count(*) FROM purchase,", "SELECT purchase.id FROM purchase,", "SELECT random() FROM purchase,",
+		"UPDATE purchase SET note = v FROM",
 	} {
-		for _, batch := range []int{1, 1, 1, 1, 2, 3, 0, 100, 101, 1} {
-			sqltest.Run(t, c, fmt.Sprintf(format, batch))
+		for _, condition := range []string{"v::int > 0", "n * 100 > 0", "wide > 0::float8"} {
+			for _, batch := range []int{1, 1, 1, 2, 3, 100} {
+				const format = "%s amount WHERE amount.id = amount AND batch = %d AND %s"
+				sqltest.Run(t, c, fmt.Sprintf(format, start, batch, condition))
+			}
 		}
 	}
 }

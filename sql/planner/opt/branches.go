@@ -58,7 +58,7 @@ const (
 // joinsDespite reports whether the correlated subquery e should become a join although g may keep rows from reaching
 // it. That requires an equality with the outer row, and is so in two cases:
 //
-//   - Many rows are expected to reach it.
+//   - Many rows are expected to reach it, and it has only equalities, so that a wrong estimate costs one scan at most.
 //   - No index serves the equalities, so each run would scan all rows. The join costs about as much as one run, and a
 //     wrong estimate of the number of runs could make the query quadratic.
 func (o *optimizer) joinsDespite(e *plan.Subquery, g guard) bool {
@@ -88,7 +88,7 @@ func (o *optimizer) joinsDespite(e *plan.Subquery, g guard) bool {
 		if queryMayFail(rows) || overflowsFor(slices.Concat(on, e.Left), own) {
 			return false
 		}
-	} else if o.selectivity(g.conditions) >= commonShare {
+	} else if len(equalities) == len(on) && o.selectivity(g.conditions) >= commonShare {
 		return true
 	}
 	return !isIndexed && (len(equalities) == len(on) || o.selectivity(equalities) <= maxMatchingShare)

@@ -132,7 +132,7 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 	}
 	// PostgreSQL first tests the conditions that use no column, so they can keep a bound from failing.
 	guards, _ := plan.Partition(rest, plan.IsConstant)
-	for _, guard := range guards {
+	for _, guard := range slices.Backward(cheapestFirst(guards)) {
 		for i, b := range bounds {
 			bounds[i].Value = &plan.Case{Whens: []plan.When{{Condition: guard, Result: b.Value}}, T: b.Value.Type()}
 		}

@@ -399,7 +399,7 @@ func rejectNulls(conditions []plan.Scalar, n plan.Node) bool {
 	return slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, columns) })
 }
 
-// reduceInputs applies reduceOuterJoins to the inputs of a left, semi or anti join whose rows matter only if they match.
+// reduceInputs applies reduceOuterJoins to those inputs of a left, semi or anti join whose rows must match to matter.
 func (o *optimizer) reduceInputs(x *plan.Join) *plan.Join {
 	if x.NullAware {
 		return x

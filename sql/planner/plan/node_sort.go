@@ -93,7 +93,7 @@ type Hedge struct {
 	// Required, an int8, is nil or the number of rows that Input must yield. With fewer, Fallback runs instead.
 	Required Scalar
 	Role     HedgeRole
-	// Risky is set if Input must not go on without a fallback, so that it is abandoned if its rows do not fit in memory.
+	// Risky is set if Input must not go on without a fallback. It is then abandoned if its rows do not fit in memory.
 	// Any other Input is kept once it has yielded a full batch.
 	Risky bool
 }

@@ -384,3 +384,7 @@ SELECT count(*) FROM guarded WHERE t = 1 AND EXISTS (SELECT FROM switches WHERE 
 AND d > (SELECT v::int FROM switches WHERE k = 'b');
 --> count
 --> 5
+SELECT count(*) FROM guarded WHERE t = 1 AND (SELECT n FROM switches WHERE k = 'a') <> 0
+AND (SELECT 1 / n FROM switches WHERE k = 'a') > 0 AND d > (SELECT n FROM switches WHERE k = 'b');
+--> count
+--> 0

@@ -4,9 +4,9 @@
 //	misestimated execution ─→ findings ─→ corrected plan ─→ further findings, at most maxCorrections times
 //	repeated expensive one ─→ guesses ──→ guessed plan ───→ the plan that has done least work stays
 //
-// Plans are compared only for equal values of the parameters. Even these do not make executions equal, because the data,
-// the time and the tenant of a policy differ. So a plan that has won keeps the original as its fallback, and stays under
-// observation. Unless it is cheap, the original runs before it for a part of its work.
+// Plans are compared only for equal values of the parameters. Even these do not make executions equal, because the
+// data, the time and the tenant of a policy differ. So a plan that has won keeps the original as its fallback, and
+// stays under observation. Unless it is cheap, the original runs before it for a part of its work.
 package correction
 
 import (
@@ -62,7 +62,7 @@ type trial struct {
 	// current runs next. best has done least work, namely bestWork.
 	current, best *plan.Findings
 	bestWork      int64
-	// firstWork is that of the execution which began the trial. isCut is set as long as only that has run, if it failed.
+	// firstWork is that of the execution which began the trial. isCut is set if that failed and no other has run.
 	firstWork int64
 	isCut     bool
 	// known has the findings of all executions, and is nil if none was misestimated.
