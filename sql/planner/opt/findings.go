@@ -119,7 +119,7 @@ const (
 // GuessesAbout returns suppositions under which another plan would do far less work than an execution of p, which has
 // yielded so many rows.
 func GuessesAbout(p *plan.Plan, nodes []plan.Observed, rows int64) (guesses []*plan.Findings) {
-	if rows >= vector.Size { // A Hedge could not hold back the result.
+	if rows >= vector.Size { // A Hedge would have to hold back too much.
 		return nil
 	}
 	var largest, joined plan.Observed // the scan with the most work, and the topmost join above it

@@ -60,14 +60,14 @@ func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (w
 	return costed(h, e.Rows, e.Startup, e.Cost), main
 }
 
-// withLead implements Findings.Lead.
+// withLead implements Findings.Lead, if the original plan can be abandoned.
 func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.Node {
 	if f.Lead == 0 {
 		return corrected
 	}
 	original := o.search(tree, nil, 0)
 	if !isRepeatable(original) || o.outlineOf(original) == o.outlineOf(corrected) {
-		return original
+		return corrected
 	}
 	h := newHedge(tree, original, corrected, float64(f.Lead))
 	h.Role = plan.OriginalFirst
