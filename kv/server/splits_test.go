@@ -171,6 +171,7 @@ func TestSplitCountsConcurrentWrites(t *testing.T) {
 			must[*kvpb.BatchResponse](c.t)(n.router.Send(ctx, &kvpb.BatchRequest{Requests: requests}))
 		}
 		write(put("\x04a", "old"), put("\x04z", "old"))
+		synctest.Wait() // A new store writes to the range in the background, which would make the split try again.
 		key := []byte("\x04m")
 		raft, _ := n.server.store.ReplicaFor(key)
 		r := n.server.acquire(raft)
