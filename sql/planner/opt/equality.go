@@ -100,9 +100,12 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 	for _, c := range all {
 		delete(o.closedClass, c)
 	}
-	_, _, constants := parseEqualities(all)
-	closed, implied = o.carryConstants(all, constants, anyColumn)
-	pairs, classes, _ := parseEqualities(closed)
+	closed = all
+	pairs, classes, constants := parseEqualities(all)
+	if len(pairs) > 0 && len(constants) > 0 {
+		closed, implied = o.carryConstants(all, constants, anyColumn)
+		pairs, classes, _ = parseEqualities(closed)
+	}
 	if len(pairs) == 0 || !o.Apply(plan.CloseEqualities) {
 		return closed, implied
 	}

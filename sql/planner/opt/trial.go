@@ -55,9 +55,9 @@ func (o *optimizer) withFallback(tree, corrected plan.Node, f *plan.Findings) (w
 	if !f.Guess {
 		main = corrected
 	}
-	h, e := newHedge(tree, corrected, fallback, float64(f.Budget)), corrected.Estimated()
-	h.Role, h.Risky = plan.CorrectionFirst, isRisky(corrected)
-	return costed(h, e.Rows, e.Startup, e.Cost), main
+	h := newHedge(tree, corrected, fallback, float64(f.Budget))
+	h.Estimate, h.Role, h.Risky = *corrected.Estimated(), plan.CorrectionFirst, isRisky(corrected)
+	return h, main
 }
 
 // withLead implements Findings.Lead, if the original plan can be abandoned.
@@ -70,9 +70,8 @@ func (o *optimizer) withLead(tree, corrected plan.Node, f *plan.Findings) plan.N
 		return corrected
 	}
 	h := newHedge(tree, original, corrected, float64(f.Lead))
-	h.Role = plan.OriginalFirst
-	e := corrected.Estimated()
-	return costed(h, e.Rows, e.Startup, e.Cost)
+	h.Estimate, h.Role = *corrected.Estimated(), plan.OriginalFirst
+	return h
 }
 
 // triedID returns Hinting.TriedID for a result of searchCorrected.
