@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // A subquery that has become a join is computed for all rows. This file decides whether that is worth it for one in a
@@ -85,19 +84,12 @@ func (o *optimizer) joinsDespite(e *plan.Subquery, g guard) bool {
 		return false
 	}
 	if g.preventsErrors {
-		if queryMayFail(rows) || overflowsFor(slices.Concat(on, e.Left), own) {
+		if queryMayFail(rows) || plan.AnyNodeScalar(rows, rareOverflow.isReachedBy) ||
+			slices.ContainsFunc(e.Left, rareOverflow.isReachedBy) {
 			return false
 		}
 	} else if len(equalities) == len(on) && o.selectivity(g.conditions) >= commonShare {
 		return true
 	}
 	return !isIndexed && (len(equalities) == len(on) || o.selectivity(equalities) <= maxMatchingShare)
-}
-
-// overflowsFor reports whether some expressions can overflow because of a column that is not one of own.
-func overflowsFor(list []plan.Scalar, own plan.ColumnSet) bool {
-	return plan.AnyScalar(&plan.And{Arguments: list}, func(s plan.Scalar) bool {
-		call, ok := s.(*plan.Call)
-		return ok && call.Function.Has(types.Overflows) && !plan.ColumnsOf(s).SubsetOf(own)
-	})
 }

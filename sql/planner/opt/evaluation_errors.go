@@ -11,24 +11,62 @@ import (
 // would filter out such a row before evaluating the expression, the query must not fail here either. The functions in
 // this file tell the rewrites which expressions must therefore stay behind their conditions.
 
-// mayFail reports whether evaluating s can raise an error for some row. It ignores overflow in addition, subtraction
-// and multiplication, but see queryMayFail.
-func mayFail(s plan.Scalar) bool {
-	return plan.AnyScalar(s, func(x plan.Scalar) bool {
-		switch e := x.(type) {
-		case *plan.Call:
-			return callMayFail(e)
-		case *plan.Cast:
-			return !e.Cast.Relabel && !plan.IsText(e.Cast.To) &&
-				!types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
-		case *plan.Subquery:
-			return e.Kind == plan.One // A scalar subquery fails if it yields several rows.
-		case *plan.DomainValue:
-			return true
+// risk says for which values an operation raises an error. A rewrite that evaluates it for more rows accepts those
+// risks that PostgreSQL takes in the same place.
+type risk int
+
+const (
+	noRisk risk = iota
+	// rareOverflow is that of types with a very large range, and of implicit casts. integerOverflow is more likely.
+	rareOverflow
+	integerOverflow
+	// invalidInput is an error for ordinary values.
+	invalidInput
+)
+
+// riskOf returns the risk of the operation at the root of s.
+func riskOf(s plan.Scalar) risk {
+	switch e := s.(type) {
+	case *plan.Call:
+		switch {
+		case callMayFail(e):
+			return invalidInput
+		case !e.Function.Has(types.Overflows):
+			return noRisk
+		case plan.IsInteger(e.Type()):
+			return integerOverflow
 		}
-		return false
+		return rareOverflow
+	case *plan.Cast:
+		switch {
+		case e.Cast.Relabel || plan.IsText(e.Cast.To):
+		case !types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast):
+			return invalidInput
+		case !plan.IsInteger(e.Input.Type()):
+			return rareOverflow
+		}
+	case *plan.Subquery:
+		if e.Kind == plan.One { // It fails if it yields several rows.
+			return invalidInput
+		}
+	case *plan.DomainValue:
+		return invalidInput
+	}
+	return noRisk
+}
+
+// isReachedBy reports whether any part of s has at least the risk r. A rare overflow that depends on no column, such
+// as the cast of a parameter, does not count.
+func (r risk) isReachedBy(s plan.Scalar) bool {
+	return plan.AnyScalar(s, func(x plan.Scalar) bool {
+		own := riskOf(x)
+		return own >= r && (own > rareOverflow || !plan.ColumnsOf(x).Empty())
 	})
 }
+
+// mayFail reports whether a condition can raise an error for some row. It ignores overflow, because PostgreSQL too
+// evaluates conditions for arbitrary rows.
+func mayFail(s plan.Scalar) bool { return invalidInput.isReachedBy(s) }
 
 func callMayFail(c *plan.Call) bool {
 	switch f := c.Function; {
@@ -58,13 +96,13 @@ func isZero(k *plan.Constant) bool {
 }
 
 // queryMayFail reports whether a tree can raise an error for some row, so that it must not be computed for more rows
-// than the query asks for. Unlike mayFail, it counts integer overflow in a projection: PostgreSQL too evaluates
-// conditions for arbitrary rows, but projections only for those that pass them.
+// than the query asks for. Integer overflow counts in a projection, which PostgreSQL evaluates only for the rows that
+// pass the conditions.
 func queryMayFail(n plan.Node) bool {
 	fails := false
 	switch x := n.(type) {
 	case *plan.Project:
-		fails = slices.ContainsFunc(x.Items, func(i plan.Item) bool { return plan.AnyScalar(i.Value, mayOverflow) })
+		fails = slices.ContainsFunc(x.Items, func(i plan.Item) bool { return integerOverflow.isReachedBy(i.Value) })
 	case *plan.Aggregate:
 		fails = slices.ContainsFunc(x.Aggregates, aggregateMayFail)
 	case *plan.Window:
@@ -76,11 +114,6 @@ func queryMayFail(n plan.Node) bool {
 	}
 	plan.VisitNodeScalars(n, func(s plan.Scalar) { fails = fails || mayFail(s) })
 	return fails || slices.ContainsFunc(n.Inputs(), queryMayFail)
-}
-
-func mayOverflow(s plan.Scalar) bool {
-	c, ok := s.(*plan.Call)
-	return ok && plan.IsInteger(c.Type()) && c.Function.Has(types.Overflows)
 }
 
 func aggregateMayFail(a plan.AggregateItem) bool { return !isTotal(a.Function) }

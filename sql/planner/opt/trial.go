@@ -103,19 +103,9 @@ func mayFailInSearch(n plan.Node, isSearching bool) (found bool) {
 	default:
 		isSearching = true
 	}
-	found = isSearching && plan.AnyNodeScalar(n, mayFailForSomeRow)
+	found = isSearching && plan.AnyNodeScalar(n, rareOverflow.isReachedBy)
 	visitSubqueries(n, func(q *plan.Subquery) { found = found || mayFailInSearch(q.Query, isSearching) })
 	return found || slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return mayFailInSearch(in, isSearching) })
-}
-
-// mayFailForSomeRow is mayFail, but also counts overflows, and the implicit casts of columns that can have them.
-func mayFailForSomeRow(s plan.Scalar) bool {
-	narrows := func(x plan.Scalar) bool {
-		c, ok := x.(*plan.Cast)
-		return ok && !c.Cast.Relabel && !plan.IsInteger(c.Input.Type()) && !plan.IsText(c.Cast.To) &&
-			!plan.ColumnsOf(x).Empty()
-	}
-	return mayFail(s) || overflowsFor([]plan.Scalar{s}, plan.ColumnSet{}) || plan.AnyScalar(s, narrows)
 }
 
 // hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows. Only
