@@ -347,6 +347,7 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 		"SELECT (SELECT closed FROM shop WHERE id = shop) FROM sale WHERE amount < 50 ORDER BY at LIMIT 9": true,
 		"SELECT min(at) FROM sale WHERE amount < 3":                                                        true,
 		"SELECT sum(amount) FROM sale JOIN shop ON shop.id = shop WHERE closed":                            true,
+		"SELECT sum(amount) FROM sale JOIN shop ON shop.id = shop, unnest('{1}'::int[]) WHERE closed":      true,
 		"SELECT at FROM sale WHERE amount < 50 ORDER BY at DESC LIMIT 10":                                  false,
 		"SELECT id FROM sale WHERE amount < 50 AND random() < 2 ORDER BY at LIMIT 10":                      false,
 	} {

@@ -66,24 +66,8 @@ func entriesRead(n plan.Node) float64 {
 
 // isRepeatable reports whether a physical plan can be abandoned at any point without any effect.
 func isRepeatable(n plan.Node) bool {
-	switch x := n.(type) {
-	case *plan.Scan:
-		if x.Lock != (plan.Locking{}) || x.Nearest != nil {
-			return false
-		}
-	case *plan.IndexJoin:
-		if x.Lock != (plan.Locking{}) {
-			return false
-		}
-	case *plan.Limit, *plan.Project, *plan.Filter, *plan.Sort, *plan.Join, *plan.LookupJoin, *plan.DistinctRows,
-		*plan.Aggregate, *plan.Values, *plan.Window, *plan.SetOperation, *plan.Hedge, *plan.Fetch:
-	default:
-		return false
-	}
-	pure := true
-	plan.VisitNodeScalars(n, func(s plan.Scalar) {
-		pure = pure && !plan.IsVolatile(s) && !callsRoutine(s)
-	})
+	pure := n.Properties().Has(plan.Abandonable)
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { pure = pure && !plan.IsVolatile(s) && !callsRoutine(s) })
 	visitSubqueries(n, func(q *plan.Subquery) { pure = pure && isRepeatable(q.Query) })
 	return pure && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
 }

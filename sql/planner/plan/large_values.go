@@ -39,7 +39,7 @@ func (n *Fetch) InputColumns(int) ColumnSet {
 }
 
 // Properties implements Node.
-func (n *Fetch) Properties() Properties { return Pure | NoExtraRows }
+func (n *Fetch) Properties() Properties { return Pure | Abandonable | NoExtraRows }
 
 func (n *Fetch) mapped(m *mapper) Node {
 	c := *n

@@ -41,7 +41,17 @@ const (
 	NoRepeatedValues
 	// ReadsAllInput means that the operator reads its inputs to the end, however few of its rows are read.
 	ReadsAllInput
+	// Abandonable means that a Hedge may stop the operator at any point and run another plan. It takes no locks, shares
+	// no state with operators outside it, and counts its reads against the budget.
+	Abandonable
 )
+
+func abandonableIf(condition bool) Properties {
+	if condition {
+		return Abandonable
+	}
+	return 0
+}
 
 // Has reports whether p includes all of wanted.
 func (p Properties) Has(wanted Properties) bool { return p&wanted == wanted }

@@ -49,9 +49,9 @@ func (n *Aggregate) InputColumns(int) ColumnSet {
 // Properties implements Node.
 func (n *Aggregate) Properties() Properties {
 	if n.Ordered {
-		return Pure
+		return Pure | Abandonable
 	}
-	return Pure | ReadsAllInput
+	return Pure | Abandonable | ReadsAllInput
 }
 
 func (n *Aggregate) mapped(m *mapper) Node {
@@ -98,7 +98,7 @@ func (n *DistinctRows) InputColumns(int) ColumnSet { return ColumnSetOf(n.On...)
 
 // Properties implements Node.
 func (n *DistinctRows) Properties() Properties {
-	return Pure | NoNewColumns | NoExtraRows | NoRepeatedValues
+	return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues
 }
 
 func (n *DistinctRows) mapped(m *mapper) Node {

@@ -86,7 +86,7 @@ func (n *Join) InputColumns(input int) ColumnSet {
 }
 
 // Properties implements Node.
-func (n *Join) Properties() Properties { return Pure | NoNewColumns }
+func (n *Join) Properties() Properties { return Pure | Abandonable | NoNewColumns }
 
 func (n *Join) mapped(m *mapper) Node {
 	c := *n
@@ -168,7 +168,9 @@ func (n *IndexJoin) InputColumns(int) ColumnSet {
 }
 
 // Properties implements Node.
-func (n *IndexJoin) Properties() Properties { return Pure | NoExtraRows | NoRepeatedValues }
+func (n *IndexJoin) Properties() Properties {
+	return Pure | NoExtraRows | NoRepeatedValues | abandonableIf(n.Lock == Locking{})
+}
 
 func (n *IndexJoin) ownColumns() []ColumnID { return n.Output() }
 
@@ -219,7 +221,7 @@ func (n *LookupJoin) Inputs() []Node { return []Node{n.Input} }
 func (n *LookupJoin) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *LookupJoin) Properties() Properties { return Pure }
+func (n *LookupJoin) Properties() Properties { return Pure | Abandonable }
 
 func (n *LookupJoin) ownColumns() []ColumnID { return TableColumnIDs(n.Columns) }
 

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -21,7 +23,7 @@ func (n *Filter) Inputs() []Node { return []Node{n.Input} }
 func (n *Filter) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *Filter) Properties() Properties { return Pure | NoNewColumns | NoExtraRows | NoRepeatedValues }
+func (n *Filter) Properties() Properties { return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues }
 
 func (n *Filter) mapped(m *mapper) Node {
 	c := *n
@@ -57,7 +59,7 @@ func (n *Project) Inputs() []Node { return []Node{n.Input} }
 func (n *Project) InputColumns(int) ColumnSet { return ColumnSetOf(n.Keep...) }
 
 // Properties implements Node.
-func (n *Project) Properties() Properties { return Pure | NoExtraRows }
+func (n *Project) Properties() Properties { return Pure | Abandonable | NoExtraRows }
 
 func (n *Project) mapped(m *mapper) Node {
 	c := *n
@@ -91,7 +93,7 @@ func (n *ProjectSet) Inputs() []Node { return []Node{n.Input} }
 func (n *ProjectSet) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *ProjectSet) Properties() Properties { return Pure }
+func (n *ProjectSet) Properties() Properties { return Pure | setProperties(n.Sets) }
 
 func (n *ProjectSet) mapped(m *mapper) Node {
 	c := *n
@@ -115,6 +117,14 @@ func (m *mapper) set(s SetItem) SetItem {
 	s.Arguments = m.list(s.Arguments)
 	s.Scalar = m.scalar(s.Scalar)
 	return s
+}
+
+// setProperties returns the properties of a node that depend on its set-returning functions. Only an immutable
+// built-in one is certain to read nothing.
+func setProperties(sets []SetItem) Properties {
+	return abandonableIf(!slices.ContainsFunc(sets, func(s SetItem) bool {
+		return s.Function != nil && (s.Function.Routine != nil || s.Function.Volatility != 'i')
+	}))
 }
 
 // SetColumns returns the output columns of set-returning functions.
@@ -151,7 +161,7 @@ func (n *FunctionScan) Inputs() []Node { return nil }
 func (n *FunctionScan) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *FunctionScan) Properties() Properties { return Pure | NoExtraRows }
+func (n *FunctionScan) Properties() Properties { return Pure | NoExtraRows | setProperties(n.Sets) }
 
 func (n *FunctionScan) mapped(m *mapper) Node {
 	c := *n

@@ -54,7 +54,9 @@ func (n *Scan) Inputs() []Node { return nil }
 func (n *Scan) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *Scan) Properties() Properties { return Pure | NoExtraRows | NoRepeatedValues }
+func (n *Scan) Properties() Properties {
+	return Pure | NoExtraRows | NoRepeatedValues | abandonableIf(n.Lock == Locking{} && n.Nearest == nil)
+}
 
 func (n *Scan) ownColumns() []ColumnID { return n.Output() }
 
@@ -181,7 +183,7 @@ func (n *Values) Inputs() []Node { return nil }
 func (n *Values) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *Values) Properties() Properties { return Pure | NoExtraRows }
+func (n *Values) Properties() Properties { return Pure | Abandonable | NoExtraRows }
 
 func (n *Values) mapped(m *mapper) Node {
 	c := *n

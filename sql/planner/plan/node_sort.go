@@ -29,9 +29,9 @@ func (n *Sort) InputColumns(int) ColumnSet { return keyColumnSet(n.Keys) }
 // Properties implements Node.
 func (n *Sort) Properties() Properties {
 	if n.Presorted > 0 {
-		return Pure | NoNewColumns | NoRepeatedValues
+		return Pure | Abandonable | NoNewColumns | NoRepeatedValues
 	}
-	return Pure | NoNewColumns | NoRepeatedValues | ReadsAllInput
+	return Pure | Abandonable | NoNewColumns | NoRepeatedValues | ReadsAllInput
 }
 
 func (n *Sort) mapped(m *mapper) Node {
@@ -72,7 +72,7 @@ func (n *Limit) Inputs() []Node { return []Node{n.Input} }
 func (n *Limit) InputColumns(int) ColumnSet { return keyColumnSet(n.Keys) }
 
 // Properties implements Node.
-func (n *Limit) Properties() Properties { return Pure | NoNewColumns | NoExtraRows | NoRepeatedValues }
+func (n *Limit) Properties() Properties { return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues }
 
 func (n *Limit) mapped(m *mapper) Node {
 	c := *n
@@ -120,7 +120,7 @@ func (n *Hedge) Inputs() []Node { return []Node{n.Input, n.Fallback} }
 func (n *Hedge) InputColumns(int) ColumnSet { return ColumnSetOf(n.Columns...) }
 
 // Properties implements Node.
-func (*Hedge) Properties() Properties { return Pure }
+func (*Hedge) Properties() Properties { return Pure | Abandonable }
 
 func (n *Hedge) mapped(m *mapper) Node {
 	c := *n

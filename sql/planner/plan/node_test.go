@@ -117,6 +117,9 @@ func TestDeclarations(t *testing.T) {
 				t.Errorf("%T does not declare %s", operator, field)
 			}
 		}
+		if p := s.node.Properties(); p.Has(Abandonable) && !p.Has(Pure) {
+			t.Errorf("%T has side effects, but may be abandoned", operator)
+		}
 		var mapped []Node
 		MapNode(s.node, func(in Node) Node { mapped = append(mapped, in); return in }, keep[Scalar])
 		if !slices.Equal(mapped, s.node.Inputs()) {

@@ -40,7 +40,7 @@ func (n *Window) InputColumns(int) ColumnSet {
 }
 
 // Properties implements Node.
-func (n *Window) Properties() Properties { return Pure | ReadsAllInput }
+func (n *Window) Properties() Properties { return Pure | Abandonable | ReadsAllInput }
 
 func (n *Window) mapped(m *mapper) Node {
 	c := *n
