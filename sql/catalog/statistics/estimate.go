@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// commonShare returns the fraction of rows that have one of the most common values.
-func (c *Column) commonShare() float64 {
+// CommonShare returns the fraction of rows that have one of the most common values.
+func (c *Column) CommonShare() float64 {
 	total := 0.0
 	for _, s := range c.Shares {
 		total += s
@@ -18,7 +18,7 @@ func (c *Column) commonShare() float64 {
 }
 
 // rest returns the fraction of rows that have neither NULL nor one of the most common values.
-func (c *Column) rest() float64 { return max(0, 1-c.NullShare-c.commonShare()) }
+func (c *Column) rest() float64 { return max(0, 1-c.NullShare-c.CommonShare()) }
 
 // find returns the position of v among the most common values, or -1.
 func (c *Column) find(v types.Datum) int {
@@ -151,7 +151,7 @@ func EqualPairs(a, b *Column) float64 {
 		}
 	}
 	oneWay := func(a, b *Column, matchedA, matchedB float64) float64 {
-		unmatchedA, unmatchedB := a.commonShare()-matchedA, b.commonShare()-matchedB
+		unmatchedA, unmatchedB := a.CommonShare()-matchedA, b.CommonShare()-matchedB
 		share := matched
 		if others := b.Distinct - float64(len(b.Common)); others > 0 {
 			share += unmatchedA * b.rest() / others

@@ -502,9 +502,15 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
 		for _, ix := range o.indexesFor(scan, scan.Filter) {
-			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g)); n != nil {
-				c.add(n)
+			n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g))
+			if n == nil {
+				continue
 			}
+			// A lookup is costed for an average key, but the estimate of the rows may know that these are common ones.
+			if fetch, ok := n.(*plan.IndexJoin); ok && valueOf(x.Array) != nil {
+				fetch.Cost += max(0, fetch.Rows-fetch.Input.Estimated().Rows) * (1 + lookupCost)
+			}
+			c.add(n)
 		}
 		if o.needsScans(scan, x.Left) || o.narrowsLookups(&rest, []plan.Scalar{equal}) {
 			p := &joinPair{kind: plan.Inner, rightTree: &rest, on: []plan.Scalar{equal}}

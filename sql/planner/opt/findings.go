@@ -139,13 +139,16 @@ func GuessesAbout(p *plan.Plan, nodes []plan.Observed, rows int64) (guesses []*p
 	if cut&own != 0 {
 		guesses = append(guesses, &plan.Findings{EarlyMatches: true, Guess: true})
 	}
-	widest := own
+	// If no rows are missing, the plans that avoid the scan were rejected for good reasons.
+	widest, lacksRows := own, false
 	for _, n := range nodes {
+		expected := n.Node.Estimated().Rows * float64(n.Loops)
+		lacksRows = lacksRows || (yieldsRelations(n.Node) && float64(n.Rows)*misestimatedFactor < expected)
 		if set := relationsOf(n.Node); yieldsRelations(n.Node) && set&own == own && set >= widest {
 			widest, joined = set, n
 		}
 	}
-	if key := accessKeyOf(largest.Node); key.Whole && joined.Rows*wasteFactor < largest.Pairs {
+	if key := accessKeyOf(largest.Node); key.Whole && lacksRows && joined.Rows*wasteFactor < largest.Pairs {
 		costs := map[plan.AccessKey]float64{{Table: key.Table, Whole: true}: avoidFactor * float64(largest.Pairs)}
 		guesses = append(guesses, &plan.Findings{Costs: costs, Guess: true})
 	}

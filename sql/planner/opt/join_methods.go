@@ -119,9 +119,22 @@ func (o *optimizer) addMergeJoins(c *candidates, g *group, p *joinPair) {
 	}
 }
 
-// unmatchedShare is the part of its inputs that a merge join is expected to read before its first match. It must pass
-// all rows of the keys that the other input lacks, and a single key can have very many. A lookup join has no such risk.
-const unmatchedShare = 0.01
+// maxUnmatchedShare limits unmatchedShare, and is its result without statistics.
+const maxUnmatchedShare = 0.01
+
+// unmatchedShare returns the part of its inputs that a merge join on some columns is expected to read before its first
+// match. It must pass all rows of the keys that the other input lacks, and a single key can have very many. A lookup
+// join has no such risk.
+func (o *optimizer) unmatchedShare(keys ...plan.ColumnID) (share float64) {
+	for _, id := range keys {
+		known := o.columnStatistics(id, equateValues)
+		if known == nil {
+			return maxUnmatchedShare
+		}
+		share += known.CommonShare()
+	}
+	return min(share, maxUnmatchedShare)
+}
 
 func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, right []plan.OrderKey) {
 	j := &plan.Join{
@@ -134,7 +147,7 @@ func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, rig
 	penalty := o.penalty(plan.MergeJoins)
 	startup := penalty + l.Startup + r.Startup
 	total := penalty + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1 + o.matchingCost(p, l.Rows*r.Rows)
-	startup += (total - startup) * unmatchedShare
+	startup += (total - startup) * o.unmatchedShare(j.EqualLeft[0], j.EqualRight[0])
 	if !c.cannotWin(startup, total) {
 		c.add(costed(j, g.rows, startup, total))
 	}
