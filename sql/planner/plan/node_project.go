@@ -23,7 +23,9 @@ func (n *Filter) Inputs() []Node { return []Node{n.Input} }
 func (n *Filter) InputColumns(int) ColumnSet { return ColumnSet{} }
 
 // Properties implements Node.
-func (n *Filter) Properties() Properties { return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues }
+func (n *Filter) Properties() Properties {
+	return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues
+}
 
 func (n *Filter) mapped(m *mapper) Node {
 	c := *n

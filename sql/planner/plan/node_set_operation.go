@@ -36,7 +36,9 @@ func (n *SetOperation) InputColumns(input int) ColumnSet {
 }
 
 // Properties implements Node.
-func (n *SetOperation) Properties() Properties { return Pure | Abandonable | NoExtraRows | NoRepeatedValues }
+func (n *SetOperation) Properties() Properties {
+	return Pure | Abandonable | NoExtraRows | NoRepeatedValues
+}
 
 func (n *SetOperation) mapped(m *mapper) Node {
 	c := *n

@@ -72,7 +72,9 @@ func (n *Limit) Inputs() []Node { return []Node{n.Input} }
 func (n *Limit) InputColumns(int) ColumnSet { return keyColumnSet(n.Keys) }
 
 // Properties implements Node.
-func (n *Limit) Properties() Properties { return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues }
+func (n *Limit) Properties() Properties {
+	return Pure | Abandonable | NoNewColumns | NoExtraRows | NoRepeatedValues
+}
 
 func (n *Limit) mapped(m *mapper) Node {
 	c := *n
