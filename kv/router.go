@@ -91,6 +91,21 @@ func (r *Router) LearnLeaseholder(ctx context.Context, key []byte) {
 	}
 }
 
+// CachedLeaseholder returns the node that is believed to have the lease for a key, or 0.
+func (r *Router) CachedLeaseholder(key []byte) kvpb.NodeID {
+	if known := r.cache.lookup(key); known != nil {
+		return known.leaseholder.Node
+	}
+	return 0
+}
+
+// ForgetLeaseholder makes CachedLeaseholder return 0 for a key, until a request has found the leaseholder again.
+func (r *Router) ForgetLeaseholder(key []byte) {
+	if known := r.cache.lookup(key); known != nil {
+		r.cache.setLeaseholder(known, kvpb.ReplicaDescriptor{})
+	}
+}
+
 // errResplit means that the batch had no effect and must be split by range again.
 var errResplit = errors.New("the range has changed")
 

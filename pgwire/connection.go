@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/stream/notify"
@@ -69,6 +70,10 @@ type connection struct {
 	session session
 	shared  atomic.Pointer[session]
 	wakeup  wakeup
+	// forwarder is nil unless the session may forward transactions, and delegate unless it runs those of another node.
+	forwarder *sql.Forwarder
+	forwarded forwarded
+	delegate  *delegate
 
 	bind     client.BindArguments
 	skipping bool // messages are discarded until the next Sync, after an error
@@ -241,6 +246,10 @@ func (c *connection) ready() {
 	if c.aborted {
 		return
 	}
+	if c.delegate != nil {
+		c.delegate.ready()
+		return
+	}
 	if c.session.Listening() {
 		c.session.AwaitNotifications()
 		c.SendNotifications()
@@ -276,6 +285,10 @@ func (c *connection) failed(extended bool, err error) {
 // dispatch handles one message. It returns false if the connection must end.
 func (c *connection) dispatch(kind byte, body []byte) bool {
 	c.afterReady, c.idleUntil = false, time.Time{}
+	isLeftOver := kind == 'd' || kind == 'c' || kind == 'f'
+	if c.forwarder.IsActive() && kind != 'X' && !isLeftOver && c.forward(kind, body, nil) {
+		return true
+	}
 	switch kind {
 	case 'X':
 		return false
@@ -301,7 +314,10 @@ func (c *connection) dispatch(kind byte, body []byte) bool {
 		if f.whole() {
 			query := string(text)
 			c.reader.release()
-			err = c.session.Query(query)
+			var isForwarded bool
+			if isForwarded, err = c.query(query); isForwarded {
+				return true
+			}
 		} else {
 			err = malformed("Query")
 		}
@@ -335,13 +351,14 @@ func (c *connection) extended(kind byte, body []byte) error {
 	case 'P':
 		return c.parse(&f)
 	case 'B':
+		c.keepBind(body)
 		return c.bindPortal(&f)
 	case 'E':
 		portal, limit := f.name(), f.int32()
 		if !f.whole() {
 			return malformed("Execute")
 		}
-		return c.session.Execute(portal, int64(max(limit, 0)))
+		return c.execute(portal, int64(max(limit, 0)), body)
 	case 'D':
 		return c.describe(&f)
 	case 'C':

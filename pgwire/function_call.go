@@ -25,7 +25,7 @@ func (c *connection) callFunction(f *fields) error {
 	}
 	mark := c.writer.mark()
 	c.writer.calling = true
-	err := c.session.Execute(callName, 0)
+	err := c.execute(callName, 0, nil)
 	c.writer.calling = false
 	c.session.ClosePortal(callName)
 	if err == nil {

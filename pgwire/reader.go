@@ -29,6 +29,8 @@ type reader struct {
 	// the discarding, and the next call continues it.
 	skipped *tooLarge
 	unread  int
+	// readsAhead enlarges the buffer, because a delegate gets only one buffer of messages in each round trip.
+	readsAhead bool
 	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
 	// buffer.
 	memory  *limit.Account
@@ -72,6 +74,9 @@ func (r *reader) fill(n int) error {
 		copy(r.buffer, r.buffer[r.begin:r.end])
 		r.end -= r.begin
 		r.begin = 0
+	}
+	if r.readsAhead && len(r.buffer) < keptReadBytes {
+		r.buffer, r.readsAhead = append(r.buffer, make([]byte, min(len(r.buffer), keptReadBytes-len(r.buffer)))...), false
 	}
 	for r.end < n {
 		if r.end == len(r.buffer) {

@@ -48,6 +48,7 @@ const DefaultMaxConnections = 10000
 type Server struct {
 	config   Config
 	engine   engine
+	layer    *sql.Server // nil if engine is a fake
 	saltKey  string
 	attached atomic.Bool // engine and saltKey may be read
 	draining atomic.Bool // see CloseIdle
@@ -58,6 +59,7 @@ type Server struct {
 	connections map[*connection]struct{}
 	logins      map[*login]struct{} // the connections that have not been admitted yet
 	sessions    int                 // the number of admitted connections
+	delegates   map[*delegate]struct{}
 	listeners   map[net.Listener]struct{}
 	closed      bool
 
@@ -93,7 +95,7 @@ func NewServer(c Config) *Server {
 // Attach supplies the SQL layer of a server that was created without one. saltKey is a value that all nodes share and
 // that clients do not know before they log in.
 func (s *Server) Attach(layer *sql.Server, saltKey string) {
-	s.engine, s.saltKey = sqlEngine{layer}, saltKey
+	s.engine, s.layer, s.saltKey = sqlEngine{layer}, layer, saltKey
 	s.attached.Store(true)
 }
 
@@ -109,7 +111,7 @@ func newServer(c Config, e engine) *Server {
 	}
 	s := &Server{config: c, engine: e, started: time.Now(), throttle: throttle{seed: maphash.MakeSeed()},
 		connections: make(map[*connection]struct{}), logins: make(map[*login]struct{}),
-		listeners: make(map[net.Listener]struct{})}
+		listeners: make(map[net.Listener]struct{}), delegates: make(map[*delegate]struct{})}
 	s.attached.Store(e != nil)
 	return s
 }
@@ -180,11 +182,18 @@ func (s *Server) startConnection(conn net.Conn) {
 	})
 }
 
-// Sessions returns the number of clients that have logged in. It does not rise while Config.Refusal returns an error.
+// Sessions returns the number of clients that have logged in, and of the transactions of other nodes' clients. It does
+// not rise while Config.Refusal returns an error.
 func (s *Server) Sessions() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.sessions
+	n := s.sessions
+	for d := range s.delegates {
+		if d.isBusy.Load() {
+			n++
+		}
+	}
+	return n
 }
 
 // CloseIdle sets whether each connection is closed with error 57P01 as soon as it is between transactions.
@@ -216,6 +225,9 @@ func (s *Server) Terminate() {
 	defer s.mu.Unlock()
 	for l := range s.logins {
 		l.cancel()
+	}
+	for d := range s.delegates {
+		d.link.Break() // Its client stays connected.
 	}
 	for c := range s.connections {
 		if session := c.shared.Load(); session != nil {

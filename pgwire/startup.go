@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/pgwire/hba"
+	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/client"
@@ -238,6 +239,9 @@ func (c *connection) open(r *startupRequest) error {
 		return err
 	}
 	c.session, c.writer.encoding = s, s.Encoding
+	if real, ok := s.(*sql.Session); ok {
+		c.forwarder = real.Forwarder()
+	}
 	c.shared.Store(&s)
 	if c.isRevoked() { // TerminateRevoked could not see the session until now.
 		return certificateRevoked()

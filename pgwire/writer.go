@@ -59,12 +59,22 @@ type writer struct {
 
 // flush sends the buffer, however long the client takes to accept it.
 func (w *writer) flush() error {
+	return w.flushTo(func(out []byte) (int, error) {
+		if len(out) == 0 {
+			return 0, nil
+		}
+		return w.sink.Write(out)
+	})
+}
+
+// flushTo is flush with another function to write the buffer, which it also calls if that is empty.
+func (w *writer) flushTo(write func([]byte) (int, error)) error {
 	w.finishNotices()
 	if w.pending != nil {
 		w.finishPending(<-w.pending)
 	}
-	if len(w.out) > 0 && w.err == nil {
-		_, w.err = w.sink.Write(w.out)
+	if w.err == nil {
+		_, w.err = write(w.out)
 	}
 	w.sent += int64(len(w.out))
 	w.reuse(w.out)

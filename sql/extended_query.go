@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/execution"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/portal"
 	"github.com/cairndb/cairn/sql/session/statement"
@@ -31,8 +32,8 @@ func (s *Session) runExtended(text string, step func(ctx context.Context) error)
 	if err == nil {
 		err = s.catchPanic(func() error { return step(ctx) })
 	}
-	if err == nil {
-		return nil
+	if err == nil || err == forward.ErrForward {
+		return err
 	}
 	return s.failStatement(s.control.ClientError(ctx, err))
 }
@@ -62,6 +63,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 	if err != nil {
 		return s.refuse(err)
 	}
+	s.usedDialect = s.usedDialect || s.kept.Settings.Current.MySQL
 	return s.parseStatement(name, text, parameters, s.kept.Dialect.Syntax())
 }
 
@@ -128,7 +130,7 @@ func (s *Session) DescribeStatement(name []byte) (d client.Description, err erro
 	if p.Planned() && p.Columns != nil && !s.planner.BindingIsCurrent(p.Cached) {
 		err = s.runExtended(p.Text, func(ctx context.Context) error {
 			columns, _, err := s.planner.Describe(ctx, p.Statement.AST, p.Text, p.Parameters)
-			if err == nil && !statement.SameColumns(p.Columns, columns) {
+			if err == nil && !p.WasTold(columns) {
 				err = statement.ResultTypeChanged()
 			}
 			return err
@@ -244,7 +246,7 @@ func (s *Session) checkLockingQuery(p *statement.Prepared) error {
 // Execute handles an Execute message. It runs a portal for at most limit rows, or to completion if limit is 0. If a
 // Sync follows, it also commits an implicit transaction, so that a failed commit can still be retried.
 func (s *Session) Execute(name []byte, limit int64) error {
-	defer func() { s.timeoutStart = time.Time{} }()
+	defer func() { s.timeoutStart, s.resumption = time.Time{}, resumption{} }()
 	if err := s.continueTimeout(); err != nil {
 		return err
 	}
@@ -268,6 +270,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 		s.kept.Portals.StartBoundQueries(ctx, p)
 		s.observer.Begin(p.Prepared, &p.Observed, p.Done)
 		err := s.execute(s.StatementContext(), p, limit, last)
+		if err == forward.ErrForward {
+			return err
+		}
 		s.observer.End(s.observer.Rows, err)
 		return s.kept.Portals.AfterExecute(p, err)
 	})
@@ -329,7 +334,7 @@ func (s *Session) execute(ctx context.Context, p *portal.Portal, limit int64, la
 		}
 		return nil
 	}
-	if err := s.retrier.Run(ctx, run); err != nil {
+	if err := s.runOrForward(ctx, p, run); err != nil {
 		return err
 	}
 	s.tx.Pipelined = s.tx.Pipelined || s.tx.State == transaction.Implicit

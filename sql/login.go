@@ -30,14 +30,11 @@ func (s *Session) login() (database *catalog.Database, err error) {
 		if err != nil {
 			return err
 		}
-		s.kept.Notifications.Database, s.control.Counters = uint32(database.ID), s.server.info.Databases.Of(database.ID)
-		s.observer.Database, s.kept.Settings.Locale = database.ID, database.Locale
+		s.useDatabase(database)
 		s.kept.Settings.Init(s.server.defaults)
 		if !s.request.ForJob {
 			s.kept.Scope.Become(settings.Builtin("session_authorization"), role, false)
-			budget := s.server.budgets.Role(role.ID)
-			s.gate.UseBudget(budget)
-			s.env.Disk = budget.Disk
+			s.useBudgetOf(role.ID)
 		}
 		defaults, err := privilege.DefaultSettings(ctx, x, role, database)
 		if err != nil {
@@ -62,6 +59,17 @@ func (s *Session) login() (database *catalog.Database, err error) {
 		return nil
 	})
 	return database, err
+}
+
+func (s *Session) useDatabase(d *catalog.Database) {
+	s.kept.Notifications.Database, s.control.Counters = uint32(d.ID), s.server.info.Databases.Of(d.ID)
+	s.observer.Database, s.kept.Settings.Locale = d.ID, d.Locale
+}
+
+func (s *Session) useBudgetOf(role catalog.ID) {
+	budget := s.server.budgets.Role(role)
+	s.gate.UseBudget(budget)
+	s.env.Disk = budget.Disk
 }
 
 // fireLoginTriggers calls the triggers of the event login in one transaction. It retries after a conflict, because

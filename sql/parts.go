@@ -51,11 +51,12 @@ func newSession(node *Server, r client.Request, connection client.Connection) *S
 	s.connectCommands(inspector)
 	s.connectHost(inspector)
 
+	s.types.Clock = node.config.Clock
 	s.activity.Init()
 	s.kept.Settings.Init(node.defaults)
 	s.kept.Scope.Barred = r.ForJob
 	s.types.SetSession(&s.host)
-	s.types.Clock, s.types.Ctx, s.types.Budget = node.config.Clock, s.activity.Ctx, s.memory
+	s.types.Ctx, s.types.Budget = s.activity.Ctx, s.memory
 	s.types.Meter, s.types.Abandoned = &s.activity.Meter, &s.activity.Abandoned
 	s.types.Irreversible = &s.tx.Irreversible
 	return s
@@ -67,7 +68,7 @@ func (s *Session) connectState() {
 	s.notices = client.Notices{Client: s.client, Types: &s.types}
 	s.kept.Advisory = advisory.Locks{DB: c.DB, Account: &s.account, Terminate: s.activity.Terminate}
 	s.activity = activity.Activity{
-		Clock: c.Clock, Node: c.Node, Client: s.client, Request: &s.request, Advisory: &s.kept.Advisory,
+		Types: &s.types, Node: c.Node, Client: s.client, Request: &s.request, Advisory: &s.kept.Advisory,
 	}
 	s.kept.Settings = scope.Settings{
 		Account: &s.account, Types: &s.types, Notices: &s.notices, Activity: &s.activity, Scope: &s.kept.Scope,
@@ -75,7 +76,9 @@ func (s *Session) connectState() {
 	s.kept.Scope = scope.Scope{
 		Manager: c.Catalog, Request: &s.request, Types: &s.types, Activity: &s.activity, Settings: &s.kept.Settings,
 	}
-	s.kept.Temporary = scope.Temporary{Jobs: c.Jobs, Advisory: &s.kept.Advisory, Scope: &s.kept.Scope}
+	s.kept.Temporary = scope.Temporary{
+		Jobs: c.Jobs, Holder: c.Jobs.Self(), Advisory: &s.kept.Advisory, Scope: &s.kept.Scope,
+	}
 	s.tx = transaction.Transaction{
 		Cluster: &node.cluster, Request: &s.request, Types: &s.types, Notices: &s.notices, Activity: &s.activity,
 		Advisory: &s.kept.Advisory, Settings: &s.kept.Settings, Scope: &s.kept.Scope, Dialect: s.kept.Dialect,
@@ -126,6 +129,7 @@ func (s *Session) connectQueries() {
 	s.kept.Statements = statement.Set{
 		Cache: &node.parsed, Account: &s.account, Caches: &s.caches, Memory: s.memory, Types: &s.types,
 		Settings: &s.kept.Settings, Tx: &s.tx, Env: &s.env, Planner: &s.planner, Dialect: s.kept.Dialect,
+		ResolveType: s.resolveType,
 	}
 	s.observer = observer.Observer{
 		Contention: node.contention, Ended: &node.ended, Logger: c.Logger, PlanHistory: node.planHistory,

@@ -24,7 +24,11 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	a := &peer.Answer{}
 	if r.Sessions || r.Transaction != "" {
 		for _, session := range s.openSessions() {
+			if session.isHidden.Load() {
+				continue
+			}
 			shown := session.activity.Row()
+			shown.Delegate = session.isDelegate
 			holds := r.Transaction != "" && shown.AdvisoryTransaction == r.Transaction
 			if r.Sessions || holds || shown.Transaction == r.Transaction {
 				shown.Ended = shown.Ended && !holds
@@ -39,17 +43,13 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		a.Granted = s.config.LocksIn(*r.LocksIn)
 	}
 	if r.Schema {
-		select {
-		case <-s.config.Catalog.PollNow():
-		case <-ctx.Done():
-		case <-time.After(answerTimeout):
-		}
+		s.awaitSchema(ctx)
 	}
 	if r.Jobs {
 		s.config.Jobs.Wake()
 	}
 	if r.Snapshot != "" {
-		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)
+		s.answerSnapshot(r, a)
 	}
 	if r.Progress != nil {
 		a.Progress = new(s.queue.Await(ctx, *r.Progress))
@@ -71,6 +71,15 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		s.signal(r, a)
 	}
 	return a
+}
+
+// awaitSchema waits briefly until this node knows the latest changes of the schema.
+func (s *Server) awaitSchema(ctx context.Context) {
+	select {
+	case <-s.config.Catalog.PollNow():
+	case <-ctx.Done():
+	case <-time.After(answerTimeout):
+	}
 }
 
 // notifyPeers asks the other nodes, in the background, to refresh their catalog caches. The result is closed when they
@@ -200,11 +209,9 @@ func (p queuePeers) Await(ctx context.Context, node kvpb.NodeID, known notify.Pr
 	return *a.Progress, nil
 }
 
-// exportedSnapshot returns a snapshot that a session of this node has exported, or nil if its transaction has ended.
-func (s *Server) exportedSnapshot(pid int32, id string) *peer.ExportedSnapshot {
-	session := s.session(pid)
-	if session == nil {
-		return nil
+// answerSnapshot finds a snapshot that a session of this node has exported, unless its transaction has ended.
+func (s *Server) answerSnapshot(r *peer.Request, a *peer.Answer) {
+	if session := s.session(r.PID); session != nil {
+		a.Snapshot, a.Delegate = session.activity.ExportedSnapshot(r.Snapshot), kvpb.NodeID(session.delegateNode.Load())
 	}
-	return session.activity.ExportedSnapshot(id)
 }

@@ -18,7 +18,7 @@ var classifiedFields = map[string]string{
 		types.StatementTime types.TransactionTime types.ExpiryTime types.Random types.ZeroDates types.SettingsVersion
 		types.Location types.DateStyle types.DateOrder types.IntervalStyle types.ExtraFloatDigits types.ByteaEscape
 		types.ClientEncoding types.Version`,
-	"does not change": `server client request secret memory env guard utility copier host
+	"does not change": `server client request secret memory forwarding env guard utility copier host
 		tx.Cluster tx.Request tx.Types tx.Notices tx.Activity tx.Advisory tx.Settings tx.Scope tx.Dialect tx.Limits
 		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
 	"is a cache or a measurement": "observer activity account caches parameters views",

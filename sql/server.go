@@ -29,6 +29,7 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/control"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/observer"
 	"github.com/cairndb/cairn/sql/session/planhistory"
 	"github.com/cairndb/cairn/sql/session/planning"
@@ -70,6 +71,8 @@ type Config struct {
 	IdentityMappings func() []catalog.IdentityMapping
 	// Peers reaches the other nodes. It is nil if there are none.
 	Peers peer.Transport
+	// Forwarding reaches the nodes that may run the transactions of this one's clients. It may be nil.
+	Forwarding forward.Cluster
 	// Topology describes the nodes and the ranges. If it is nil, cairn.nodes and cairn.ranges are empty.
 	Topology feature.Topology
 	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there
@@ -127,6 +130,7 @@ type Server struct {
 	contention  *querystats.ContentionLog
 	ended       querystats.History
 	exchange    *exec.Exchange // nil without Config.Peers
+	links       *forward.Pool  // nil without Config.Forwarding
 	peers       peer.Cluster
 	features    *feature.Node
 	starting    sync.WaitGroup // is done once all features have their services
@@ -172,6 +176,9 @@ func NewServer(c Config) (*Server, error) {
 			Budgets: s.budgets,
 		})
 	}
+	if c.Forwarding != nil {
+		s.links = &forward.Pool{Cluster: c.Forwarding, Clock: c.Clock}
+	}
 	s.queue = notify.NewQueue(queue)
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
@@ -189,11 +196,27 @@ func (s *Server) now() int64 {
 	return datetime.TimestampOf(s.config.Clock.TimeOfDay())
 }
 
-// Sessions returns the number of open sessions.
+// Sessions returns the number of open sessions, without delegates.
 func (s *Server) Sessions() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.sessions)
+	return len(slices.DeleteFunc(s.openSessions(), func(session *Session) bool { return session.isDelegate }))
+}
+
+// Forwarded returns the number of transactions that other nodes have run for this one, and of those that were lost.
+func (s *Server) Forwarded() (forwarded, lost int64) {
+	if s.links == nil {
+		return 0, 0
+	}
+	return s.links.Forwarded.Load(), s.links.Lost.Load()
+}
+
+// NewLink is forward.NewLink for a delegate of this node.
+func (s *Server) NewLink(conn net.Conn, intercept func(*forward.Frame) bool) *forward.Link {
+	return forward.NewLink(conn, s.config.Clock, intercept)
+}
+
+// WhileResponsive is as in forward.Cluster.
+func (s *Server) WhileResponsive(node kvpb.NodeID) context.Context {
+	return s.config.Forwarding.WhileResponsive(node)
 }
 
 func (s *Server) openSessions() []*Session {
@@ -225,6 +248,9 @@ func (s *Server) Close() {
 	}
 	if s.exchange != nil {
 		s.exchange.Close()
+	}
+	if s.links != nil {
+		s.links.Close()
 	}
 	s.features.Close()
 	s.notifiers.Wait()
@@ -303,6 +329,18 @@ func (s *Server) register(session *Session) error {
 		if _, taken := s.sessions[session.activity.PID]; !taken && session.activity.PID != 0 {
 			break
 		}
+	}
+	s.sessions[session.activity.PID] = session
+	return nil
+}
+
+// registerDelegate makes a delegate known under the process ID of its gateway's session. It replaces an earlier one,
+// which the gateway has given up.
+func (s *Server) registerDelegate(session *Session) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return errShuttingDown()
 	}
 	s.sessions[session.activity.PID] = session
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/invariants"
@@ -75,6 +76,29 @@ type Session struct {
 	audit      auditor.Auditor
 	observer   observer.Observer
 	host       host.Host
+
+	forwarding
+}
+
+// forwarding is the part of a Session that concerns package forward.
+type forwarding struct {
+	// forwarder is nil unless the session may forward its transactions, and delegateNode is 0 unless it is doing so.
+	forwarder    *Forwarder
+	delegateNode atomic.Int32
+	// isDelegate is set for the session of a Delegate, and isHidden while that has no transaction.
+	isDelegate bool
+	isHidden   atomic.Bool
+	resumption resumption
+	// usedDialect is set once the session may have the state of another dialect.
+	usedDialect bool
+}
+
+// resumption says that the next Query or Execute has been begun before, here or at the gateway, and must now run here.
+type resumption struct {
+	isSet bool
+	// skip is as in forward.Begin. output is the client.Connection.Mark position at the start of the Query.
+	skip   int
+	output int64
 }
 
 // ProcessID returns the session's process ID, as sent in BackendKeyData.
@@ -111,6 +135,9 @@ func (s *Session) Terminated() *pgerror.Error { return s.activity.Terminated.Loa
 // Close ends the session. It rolls back the open transaction, and releases the session's locks, temporary tables and
 // memory.
 func (s *Session) Close() {
+	if s.forwarder != nil {
+		s.forwarder.close()
+	}
 	s.control.Close()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
@@ -133,7 +160,7 @@ func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 // throttle.Gate.AwaitTurn before it does any work.
 func (s *Session) beginRequest(text string) context.Context {
 	s.server.statements.Add(1)
-	now := s.server.now()
+	now := s.activity.Now()
 	s.kept.Statements.Query = text
 	s.audit.BeginStatement(text, s.kept.Dialect.Syntax())
 	s.types.StatementTime = now
@@ -180,6 +207,9 @@ func (s *Session) catchPanic(fn func() error) (err error) {
 // Fail reports a protocol error to the session. It fails the transaction, unless the dialect lets a transaction block
 // continue after errors.
 func (s *Session) Fail() {
+	if s.forwarder.IsActive() { // The delegate cannot be told.
+		_ = s.forwarder.Lose(s.forwarder.Outlook(), false, nil)
+	}
 	if !s.kept.Dialect.Rules().BlockSurvivesErrors || s.tx.State != transaction.InBlock {
 		s.control.Fail()
 	}

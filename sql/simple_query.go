@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/execution"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/statement"
 	"github.com/cairndb/cairn/sql/session/transaction"
 )
@@ -18,7 +19,8 @@ import (
 // Query handles a Query message of the simple protocol. Consecutive statements outside a transaction block form one
 // implicit transaction.
 func (s *Session) Query(text string) error {
-	s.timeoutStart = time.Time{}
+	s.timeoutStart, s.resumption.output = time.Time{}, s.client.Mark()
+	defer func() { s.resumption = resumption{} }()
 	text, err := s.standardText(text)
 	if err != nil {
 		return s.refuse(err)
@@ -39,8 +41,8 @@ func (s *Session) Query(text string) error {
 		s.kept.Portals.StartBoundQueries(ctx, s.kept.Portals.Named(""))
 		return s.runQueryString(ctx, text)
 	})
-	if err == nil {
-		return nil
+	if err == nil || err == forward.ErrForward {
+		return err
 	}
 	return s.failStatement(s.control.ClientError(ctx, err))
 }
@@ -53,6 +55,7 @@ func (s *Session) runQueryString(ctx context.Context, text string) error {
 		if n := dialect.SwitchLength(text); n > 0 {
 			part = text[:n]
 		}
+		s.usedDialect = s.usedDialect || len(part) < len(text) || s.kept.Settings.Current.MySQL
 		end, err := s.runInDialect(ctx, part)
 		if err != nil || end == len(text) {
 			return err
@@ -87,12 +90,15 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 	} else {
 		s.ClosePortal(nil) // The statements replace the unnamed portal.
 	}
-	for begin := 0; begin < len(list); {
+	if s.resumption.isSet {
+		s.client.Rewind(s.resumption.output) // The client has these notices already.
+	}
+	for begin := s.resumption.skip; begin < len(list); {
 		if begin > 0 {
 			s.activity.RestartTimeout(s.kept.Settings.Current.StatementTimeout)
 		}
 		if begin > 0 && s.kept.Dialect.Rules().SeparateStatements {
-			s.types.StatementTime = s.server.now()
+			s.types.StatementTime = s.activity.Now()
 			if s.tx.State == transaction.Idle {
 				s.types.TransactionTime = s.types.StatementTime
 			}
@@ -101,6 +107,9 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 			return list[begin].Statement.Offset, nil
 		}
 		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1)
+		if err == forward.ErrForward {
+			s.forwarder.offer.skip = begin
+		}
 		if err != nil {
 			return 0, err
 		}
@@ -142,7 +151,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*statement.Prepared, 
 		s.tx.PreventReplay() // The log would omit these statements, which may begin a block.
 	}
 	u := retryUnit{list: list, several: several}
-	err := s.retrier.Run(ctx, func() error { return s.attemptRetryUnit(&u) })
+	err := s.runOrForward(ctx, nil, func() error { return s.attemptRetryUnit(&u) })
 	s.observer.End(0, err)
 	if err != nil {
 		return 0, err
@@ -162,7 +171,7 @@ func (s *Session) attemptRetryUnit(u *retryUnit) error {
 	u.output, u.done = s.client.Mark(), 0
 	for {
 		if u.done > 0 {
-			s.types.StatementTime = s.server.now()
+			s.types.StatementTime = s.activity.Now()
 		}
 		if u.done != u.timed {
 			u.timed = u.done

@@ -189,7 +189,7 @@ func (t *Txn) confirmReads(ctx context.Context, at hlc.Timestamp, excludesOthers
 		return err
 	}
 	if !excludesOthers {
-		return t.session.confirm(ctx, at)
+		return t.sessionLocks().confirm(ctx, at)
 	}
 	if err := t.confirmLocks(ctx, at); err != nil {
 		return err

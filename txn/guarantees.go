@@ -96,7 +96,7 @@ func (g *guarantees) until() hlc.Timestamp {
 // clock, and are guaranteed until at. If one was lost, the error is a *kvpb.TransactionAbortedError.
 func (t *Txn) confirmLocks(ctx context.Context, at hlc.Timestamp) error {
 	t.mu.Lock()
-	session, locks := t.session, len(t.guarantees.list) > 0
+	session, locks := t.sessionLocks(), len(t.guarantees.list) > 0
 	t.mu.Unlock()
 	if err := session.confirm(ctx, at); err != nil || !locks {
 		return err
@@ -117,7 +117,7 @@ func (t *Txn) confirmLocks(ctx context.Context, at hlc.Timestamp) error {
 	t.mu.Unlock()
 	c.WriteTimestamp = c.WriteTimestamp.Max(at)
 	response, err := t.db.config.Sender.Send(ctx,
-		&kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: requests})
+		&kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.gateway()}, Requests: requests})
 	if err != nil {
 		return withIndex(err, -1)
 	}
@@ -158,7 +158,7 @@ func (t *Txn) confirmPending(ctx context.Context) error {
 // commitDeadlineLocked returns the latest timestamp at which an EndTxn that is sent now may commit. It is never further
 // ahead than a new guarantee would be, because LockNames can add one while the request is in flight.
 func (t *Txn) commitDeadlineLocked() hlc.Timestamp {
-	deadline := t.guarantees.until().Min(t.session.until()).Min(cmp.Or(t.deadline, hlc.MaxTimestamp))
+	deadline := t.guarantees.until().Min(t.sessionLocks().until()).Min(cmp.Or(t.deadline, hlc.MaxTimestamp))
 	if t.keeper != nil {
 		deadline = deadline.Min(t.txn.WriteTimestamp.Max(t.db.config.Clock.Now()).Add(kvpb.GuaranteeDuration))
 	}

@@ -194,7 +194,7 @@ func (t *Txn) validateWatchedReads(ctx context.Context, to hlc.Timestamp) error 
 		requests = slices.DeleteFunc(requests, func(q kvpb.Request) bool { return !q.RefreshFrom.Less(to) })
 		c.ReadTimestamp, c.WriteTimestamp = to, c.WriteTimestamp.Max(to)
 		for part := range slices.Chunk(requests, maxWatchedRequests) {
-			b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: part}
+			b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.gateway()}, Requests: part}
 			response, err := t.db.config.Sender.Send(ctx, b)
 			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok {
 				lost := *retry
@@ -295,7 +295,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		t.sent = true
 		t.inFlight++
 		t.mu.Unlock()
-		b.Txn, b.Gateway, b.CanForwardReadTimestamp = &c, t.db.config.Node, true
+		b.Txn, b.Gateway, b.CanForwardReadTimestamp = &c, t.gateway(), true
 		response, err := t.sendInOrder(ctx, b)
 		t.mu.Lock()
 		t.inFlight--

@@ -75,7 +75,7 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
 		present.ReadTimestamp), hlc.Timestamp{}
 	header := kvpb.Header{
-		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, LockMark: mark,
+		Txn: &present, Gateway: t.gateway(), Wait: o.Wait, LockTimeout: o.Timeout, LockMark: mark,
 	}
 	if o.Yields {
 		header.Mode = kvpb.ModeYield

@@ -70,7 +70,7 @@ func (t *Txn) sendWithRefresh(
 			t.assertTimestampsLocked()
 		}
 		b.Txn = t.txn
-		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
+		b.Gateway, b.LockTimeout = t.gateway(), cmp.Or(b.LockTimeout, t.lockTimeout)
 		b.CanForwardReadTimestamp = t.hasNoReadsLocked() && t.inFlight == 0 && !t.hasIntents &&
 			t.options.AsOf.IsEmpty()
 		if t.options.Isolation.IsWeak() {
@@ -239,7 +239,7 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 	t.mu.Unlock()
 	c.ReadTimestamp, c.WriteTimestamp = to, c.WriteTimestamp.Max(to)
 	b := &kvpb.BatchRequest{
-		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: kvpb.RefreshRequests(spans, from),
+		Header: kvpb.Header{Txn: &c, Gateway: t.gateway()}, Requests: kvpb.RefreshRequests(spans, from),
 	}
 	response, err := t.db.config.Sender.Send(ctx, b)
 	for pushes := 0; err != nil && pushes < maxRefreshPushes && t.db.pushPast(ctx, err, &c, spans); pushes++ {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -52,9 +53,9 @@ type SessionLockOptions struct {
 	Shared  bool
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
 	Timeout time.Duration   // 0 for no timeout
-	// ClientTxn is the client's open transaction, or nil. Other transactions may be waiting for it, which matters for
-	// deadlock detection.
-	ClientTxn *Txn
+	// Companions is Txn.AsCompanion of the client's open transaction. Other transactions may be waiting for that, which
+	// matters for deadlock detection.
+	Companions []kvpb.TxnMeta
 }
 
 // NewSessionLocks returns an empty set of locks for one client. onLoss, unless it is nil, is called on another
@@ -144,8 +145,8 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 	t.locks.add(kvpb.Span{Key: own})
 	header := kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout, LockMark: t.sequence}
 	t.mu.Unlock()
-	t.SetCompanion(o.ClientTxn)
-	defer t.SetCompanion(nil)
+	t.setCompanions(o.Companions)
+	defer t.setCompanions(nil)
 	_, _, err = t.sendWithRefresh(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, t.maxRefreshes())
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused {
@@ -323,17 +324,21 @@ func (c *SessionLocks) end(ctx context.Context, t *Txn) {
 	}
 }
 
-// SetCompanion names another transaction that holds locks for the same client as t, so that deadlock detection treats
-// the two as one. A nil argument clears it.
-func (t *Txn) SetCompanion(other *Txn) {
-	var companions []kvpb.TxnMeta
-	if other != nil {
-		other.mu.Lock()
-		if len(other.txn.Key) > 0 && !other.state.over() {
-			companions = []kvpb.TxnMeta{other.txn.TxnMeta}
-		}
-		other.mu.Unlock()
+// AsCompanion returns the form in which another transaction of the same client names t, so that deadlock detection
+// treats the two as one. It is empty if t is nil or holds no locks.
+func (t *Txn) AsCompanion() []kvpb.TxnMeta {
+	if t == nil {
+		return nil
 	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.txn.Key) == 0 || t.state.over() {
+		return nil
+	}
+	return []kvpb.TxnMeta{t.txn.TxnMeta}
+}
+
+func (t *Txn) setCompanions(companions []kvpb.TxnMeta) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(companions)+len(t.txn.Companions) > 0 {
@@ -341,15 +346,88 @@ func (t *Txn) SetCompanion(other *Txn) {
 	}
 }
 
-// Protect makes the client's transaction t depend on the locks: it can commit only while they last. Protect also tells
-// deadlock detection that the holder of the locks waits whenever t waits (see SetCompanion). It must be called again
-// after the client has acquired a lock.
-func (c *SessionLocks) Protect(t *Txn) {
-	holder := c.activeHolder()
-	t.SetCompanion(holder)
-	if holder != nil {
+// lockHolder holds locks on which the commits of a client's transactions depend.
+type lockHolder interface {
+	confirm(ctx context.Context, at hlc.Timestamp) error
+	until() hlc.Timestamp
+}
+
+// sessionLocks returns t.session, or a holder without locks.
+func (t *Txn) sessionLocks() lockHolder {
+	if t.session == nil {
+		return (*SessionLocks)(nil)
+	}
+	return t.session
+}
+
+func (t *Txn) dependOn(holder lockHolder, companions []kvpb.TxnMeta) {
+	t.setCompanions(companions)
+	if len(companions) > 0 {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		t.session = c
+		t.session = holder
 	}
+}
+
+// Protect makes the client's transaction t depend on the locks: it can commit only while they last. Protect also tells
+// deadlock detection that the holder of the locks waits whenever t waits. It must be called again after the client has
+// acquired a lock.
+func (c *SessionLocks) Protect(t *Txn) { t.dependOn(c, c.activeHolder().AsCompanion()) }
+
+// LockPromise lets a transaction on another node depend on session locks. The zero value stands for no locks.
+type LockPromise struct {
+	// Holders has the transaction that holds the locks, and Until is the time before which they cannot expire.
+	Holders []kvpb.TxnMeta
+	Until   hlc.Timestamp
+}
+
+// Promise returns a promise that lasts beyond at and beyond the present. The errors are those of Confirm.
+func (c *SessionLocks) Promise(ctx context.Context, at hlc.Timestamp) (LockPromise, error) {
+	if err := c.confirm(ctx, at); err != nil || c.activeHolder() == nil {
+		return LockPromise{}, err
+	}
+	holder := c.activeHolder()
+	return LockPromise{Holders: holder.AsCompanion(), Until: holder.aliveUntil()}, nil
+}
+
+// RemoteLocks stands for the SessionLocks of another node. It is safe for concurrent use if Renew is.
+type RemoteLocks struct {
+	Clock *hlc.Clock
+	// Renew calls SessionLocks.Promise there.
+	Renew func(ctx context.Context, at hlc.Timestamp) (LockPromise, error)
+
+	promise atomic.Pointer[LockPromise]
+}
+
+// Set records the latest promise.
+func (c *RemoteLocks) Set(p LockPromise) { c.promise.Store(&p) }
+
+// Protect is as in SessionLocks.
+func (c *RemoteLocks) Protect(t *Txn) {
+	if p := c.promise.Load(); p != nil {
+		t.dependOn(c, p.Holders)
+	}
+}
+
+// Confirm is as in SessionLocks.
+func (c *RemoteLocks) Confirm(ctx context.Context) error { return c.confirm(ctx, hlc.Timestamp{}) }
+
+func (c *RemoteLocks) confirm(ctx context.Context, at hlc.Timestamp) error {
+	at = at.Max(c.Clock.Now().Add(c.Clock.MaxOffset()))
+	if at.Less(c.until()) {
+		return nil
+	}
+	p, err := c.Renew(ctx, at)
+	if err == nil {
+		c.Set(p)
+	}
+	return err
+}
+
+func (c *RemoteLocks) until() hlc.Timestamp {
+	p := c.promise.Load()
+	if p == nil || p.Until.IsEmpty() || faultinject.Broken(faultinject.CommitsWhileSessionLocksLast) {
+		return hlc.MaxTimestamp
+	}
+	return p.Until
 }

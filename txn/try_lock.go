@@ -21,7 +21,7 @@ func (t *Txn) exchangeTryLock(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.
 	t.inFlight++
 	t.mu.Unlock()
 	c.UncertaintyLimit = c.ReadTimestamp
-	b.Txn, b.Gateway = &c, t.db.config.Node
+	b.Txn, b.Gateway = &c, t.gateway()
 	if b.Wait == kvpb.WaitSkip {
 		b.SkipAbove = c.ReadTimestamp
 	}

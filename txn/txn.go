@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -34,6 +35,8 @@ type Options struct {
 	// LateCommit makes the transaction commit at the present time if it can, instead of at the earliest possible
 	// timestamp. At Serializable that costs a refresh of its reads.
 	LateCommit bool
+	// Gateway is the node to which the client is connected, if that is another one. Leases follow it.
+	Gateway kvpb.NodeID
 }
 
 // Expendable is the Priority of a transaction that is the first choice as the victim of a deadlock. In all other
@@ -71,7 +74,7 @@ type Txn struct {
 	// statementBegan is the time of the last BeginStatement of a serializable transaction.
 	statementBegan hlc.Timestamp
 	// session holds the locks of the transaction's client that the commit depends on, or is nil.
-	session *SessionLocks
+	session lockHolder
 	// interrupted is set once a locking request has been canceled. It may still take its lock after the rollback has
 	// released the others, so the rollback must be recorded where the waiters for that lock can find it.
 	interrupted bool
@@ -337,6 +340,16 @@ func (t *Txn) MayBlockOthers() bool {
 	defer t.mu.Unlock()
 	return t.txn.Key != nil
 }
+
+// IsUnused reports whether nothing depends on the transaction or on its snapshot.
+func (t *Txn) IsUnused() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.hasNoReadsLocked() && t.buffer.empty() && !t.hasIntents && t.txn.Key == nil && !t.pinned
+}
+
+// gateway returns the value of kvpb.Header.Gateway for the transaction's reads and writes.
+func (t *Txn) gateway() kvpb.NodeID { return cmp.Or(t.options.Gateway, t.db.config.Node) }
 
 // HasWrites reports whether the transaction has any writes.
 func (t *Txn) HasWrites() bool {

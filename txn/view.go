@@ -142,7 +142,7 @@ func (t *Txn) exchangeAt(
 		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
 		t.mu.Unlock()
-		b.Txn, b.Gateway = &c, t.db.config.Node
+		b.Txn, b.Gateway = &c, t.gateway()
 		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
 			spans := readSpans(b.Requests, response.Responses, b.Mode == kvpb.ModeCoarse)

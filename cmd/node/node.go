@@ -495,7 +495,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 		TakeCommitFault: n.config.TakeCommitFault, AdmitStage: n.incoming.AdmitStage,
-		IdentityMappings: n.identityMappings,
+		IdentityMappings: n.identityMappings, Forwarding: forwarding{n},
 		DialSink: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return orTCP(n.config.Dial)(ctx, address)
 		},
@@ -509,6 +509,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		n.run(func() { n.backstop.Run(running) })
 	}
 	n.pgwire.Attach(n.sql, n.identity.ClusterID)
+	n.rpcServer.HandleStreams(n.pgwire.ServeLink)
 	n.ready.Store(true)
 	n.life.enter(servingClients)
 	return nil

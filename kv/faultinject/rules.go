@@ -287,6 +287,9 @@ const (
 	// UnreadyNodesServe requires a draining node to serve for a while after it has reported that it is unready. If it
 	// is broken, it closes at once.
 	UnreadyNodesServe
+	// LostCommitsAreUnknown requires error 40003 if the link to a delegate breaks after a commit may have been sent. If
+	// it is broken, the error is 40001.
+	LostCommitsAreUnknown
 	count
 )
 
@@ -394,6 +397,7 @@ var names = [count]string{
 	StreamsStayInTimeline:        "a stream continues only its own timeline",
 	HealthFollowsProgress:        "a range is healthy once its replicas have caught up",
 	UnreadyNodesServe:            "a draining node serves while it is unready",
+	LostCommitsAreUnknown:        "the outcome of a lost delegate's commit is unknown",
 }
 
 // String returns a short description of the rule.

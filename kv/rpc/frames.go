@@ -24,6 +24,7 @@ const (
 	tunnelMark = 0xff // see relay.go
 	batchMark  = 0xfe
 	raftMark   = 0xfd
+	streamMark = 0xfc // see stream.go
 )
 
 const (

@@ -193,6 +193,8 @@ func (c *acceptedConn) Read(p []byte) (int, error) {
 		return c.Read(p)
 	case err == nil && (p[0] == batchMark || p[0] == raftMark):
 		return 0, c.listener.server.serveFrames(c.listener.ctx, c, p[0])
+	case err == nil && p[0] == streamMark:
+		return 0, c.listener.server.serveStream(c.listener.ctx, c)
 	}
 	c.examined = true
 	return n, err

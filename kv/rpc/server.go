@@ -36,9 +36,10 @@ const (
 // Server serves other nodes and the cairn command. Handlers must be registered before Serve, except with HandleKV.
 type Server struct {
 	identify func(net.Conn) Identity
-	greeter  Greeter                   // may be nil
-	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
-	forward  DialFunc                  // see HandleTunnels; may be nil
+	greeter  Greeter                        // may be nil
+	kv       atomic.Pointer[kvHandler]      // nil until the node serves ranges
+	streams  atomic.Pointer[func(net.Conn)] // nil until the node serves SQL
+	forward  DialFunc                       // see HandleTunnels; may be nil
 	json     map[string]jsonHandler
 	binary   map[string]func(context.Context, []byte) ([]byte, error)
 }

@@ -78,6 +78,8 @@ type SequenceState struct {
 	db     *txn.DB
 	cached map[ID]*reserved
 	last   ID // the sequence of the last call to Next
+	// changes increases whenever the result of Export may have changed.
+	changes int64
 
 	// undo has an entry for each sequence that Next has advanced since each mark of the transaction. marks counts the
 	// calls of Mark.
@@ -122,15 +124,22 @@ func NewSequenceState(db *txn.DB) *SequenceState {
 	return &SequenceState{db: db, cached: map[ID]*reserved{}}
 }
 
+// change returns the state of a sequence, which the caller is about to change.
+func (s *SequenceState) change(id ID) *reserved {
+	s.changes++
+	r := s.cached[id]
+	if r == nil {
+		r = &reserved{}
+		s.cached[id] = r
+	}
+	return r
+}
+
 // Next implements nextval. The error is 2200H if the sequence has reached its limit. The values for all rows of a call
 // are reserved with one request. Values that are left over after an error are discarded, because other sessions may
 // have obtained higher ones in the meantime. seen is the transaction's txn.Txn.NewestSeen.
 func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call, seen hlc.Timestamp) (int64, error) {
-	r := s.cached[q.ID]
-	if r == nil {
-		r = &reserved{}
-		s.cached[q.ID] = r
-	}
+	r := s.change(q.ID)
 	if r.mark != s.marks {
 		r.mark, r.run, r.skipped = s.marks, 0, false
 		s.undo = append(s.undo, sequenceUndo{q, r, r.current, r.defined, s.last})
@@ -212,6 +221,7 @@ func (s *SequenceState) Rewind(m SequenceMark, reuse bool) {
 	reuse = reuse || faultinject.Broken(faultinject.RetriesDrawNewValues)
 	for _, u := range slices.Backward(s.undo[m:]) {
 		r := u.reserved
+		s.changes++
 		if reuse && r.run > 0 {
 			r.next, r.left, r.returned = r.first, r.left+r.run, true
 		}
@@ -374,11 +384,7 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 	} else if err := s.store(ctx, q, position{counter, called}); err != nil {
 		return err
 	}
-	r := s.cached[q.ID]
-	if r == nil {
-		r = &reserved{}
-		s.cached[q.ID] = r
-	}
+	r := s.change(q.ID)
 	r.left = 0
 	if called {
 		r.current, r.defined = value, true
@@ -392,12 +398,10 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	if q.Increment < 0 || value < q.Min {
 		return nil
 	}
-	r := s.cached[q.ID]
-	if r != nil {
-		s.giveBack(ctx, &r.spare)
-		r.run = 0 // The values so far no longer adjoin the block.
-	}
-	if r != nil && r.left > 0 && r.next <= value {
+	r := s.change(q.ID)
+	s.giveBack(ctx, &r.spare)
+	r.run = 0 // The values so far no longer adjoin the block.
+	if r.left > 0 && r.next <= value {
 		passed := min((value-r.next)/q.Increment+1, r.left)
 		r.next, r.left = r.next+passed*q.Increment, r.left-passed
 	}
@@ -460,7 +464,7 @@ func putMark(q *Sequence, at position) kvpb.Request {
 // Discard implements DISCARD SEQUENCES.
 func (s *SequenceState) Discard(ctx context.Context) {
 	s.ReturnSpare(ctx)
-	s.cached, s.last = map[ID]*reserved{}, 0
+	s.cached, s.last, s.changes = map[ID]*reserved{}, 0, s.changes+1
 }
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {

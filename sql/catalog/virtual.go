@@ -223,6 +223,8 @@ type Activity struct {
 	Tables []lock.Request `json:",omitempty"`
 	Wanted lock.Request
 	TLS    *TLSInfo `json:",omitempty"` // nil if the connection is not encrypted
+	// Delegate is set in the row of a node that runs a transaction for the session's gateway.
+	Delegate bool `json:",omitempty"`
 	// Progress is nil unless the session is running a command that reports its progress.
 	Progress *Progress `json:",omitempty"`
 }

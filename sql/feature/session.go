@@ -63,6 +63,9 @@ func StateOf[State any](s Session) *State {
 	return state
 }
 
+// IsEmpty reports whether there is no state.
+func (s *States) IsEmpty() bool { return len(s.list) == 0 }
+
 // Close closes the states and forgets them.
 func (s *States) Close() {
 	closeAll(s.list)

@@ -39,7 +39,8 @@ func (af *AdvisoryLocks) qualifiedLock(l types.AdvisoryLock) catalog.AdvisoryLoc
 
 func (af *AdvisoryLocks) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	lock := af.qualifiedLock(request)
-	o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: af.Settings.Current.LockTimeout, ClientTxn: af.Tx.KV}
+	o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: af.Settings.Current.LockTimeout}
+	o.Companions = af.Tx.KV.AsCompanion()
 	if request.Try {
 		o.Wait, o.Timeout = kvpb.WaitError, 0
 	}
@@ -55,6 +56,7 @@ func (af *AdvisoryLocks) AdvisoryLock(ctx context.Context, request types.Advisor
 		af.Monitor.DescribeBlockers(ctx, err, e)
 		return false, e
 	case isNew:
+		af.Advisory.Protect(af.Tx.KV)
 		af.followEarlierHolders(ctx)
 	}
 	return true, nil

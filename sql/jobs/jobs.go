@@ -249,17 +249,44 @@ func (r *Registry) Wake() {
 // Create stores a job in transaction t and returns its ID. The job can run once t has committed, and the caller should
 // then call Wake. The error is XX000 if the kind has not been registered.
 func (r *Registry) Create(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
-	return r.create(ctx, t, record{Kind: kind}, payload, false)
+	return r.create(ctx, t, record{Kind: kind}, payload)
 }
 
 // CreateHeld stores a held job: one that this process claims but does not run. It serves as cleanup in case an
 // operation fails, because it runs only if Release is called or the process dies. If the operation succeeds, the caller
 // deletes the job by calling Finish in the transaction that completes the operation.
 func (r *Registry) CreateHeld(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
-	return r.create(ctx, t, record{Kind: kind}, payload, true)
+	id, err := r.CreateHeldBy(ctx, t, r.Self(), kind, payload)
+	if err == nil {
+		r.Hold(id)
+	}
+	return id, err
 }
 
-func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any, hold bool) (int64, error) {
+// Holder identifies a process in the claims on jobs.
+type Holder struct {
+	Claimant string
+	Node     kvpb.NodeID
+}
+
+// Self returns this process.
+func (r *Registry) Self() Holder { return Holder{r.claimant, r.config.Node} }
+
+// CreateHeldBy is CreateHeld for any process, which must then call Hold.
+func (r *Registry) CreateHeldBy(ctx context.Context, t *txn.Txn, h Holder, kind string, payload any) (int64, error) {
+	j := record{Kind: kind, Claimant: h.Claimant, Node: int32(h.Node), Expiration: r.expiration()}
+	return r.create(ctx, t, j, payload)
+}
+
+// Hold keeps the claim on a job from CreateHeldBy alive, until Release is called.
+func (r *Registry) Hold(id int64) {
+	r.mu.Lock()
+	r.held[id] = nil
+	r.mu.Unlock()
+	r.Wake()
+}
+
+func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any) (int64, error) {
 	if r.kind(j.Kind) == nil {
 		return 0, pgerror.Newf(pgerror.Internal, "unknown job kind %q", j.Kind)
 	}
@@ -272,17 +299,8 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any
 	// collide.
 	id := firstID(now) | int64(rand.Uint32N(1<<20))
 	j.ID, j.Payload, j.Created = id, body, r.config.DB.Clock().TimeOfDay()
-	if hold {
-		j.Claimant, j.Node, j.Expiration = r.claimant, int32(r.config.Node), now+int64(r.config.ClaimDuration)
-	}
 	if err := put(ctx, t, &j); err != nil {
 		return 0, err
-	}
-	if hold {
-		r.mu.Lock()
-		r.held[id] = nil
-		r.mu.Unlock()
-		r.Wake() // to keep the claim alive
 	}
 	return id, nil
 }

@@ -116,7 +116,7 @@ func (r *Registry) operation(name string) Operation {
 // may, because it is deleted when the job ends.
 func (r *Registry) Submit(ctx context.Context, t *txn.Txn, kind, description, user string, payload any) (int64, error) {
 	j := record{Kind: kind, Operation: &operationRecord{Description: description, User: user}}
-	return r.create(ctx, t, j, payload, false)
+	return r.create(ctx, t, j, payload)
 }
 
 // SubmitPaused is Submit for an operation that begins as paused.
@@ -124,7 +124,7 @@ func (r *Registry) SubmitPaused(
 	ctx context.Context, t *txn.Txn, kind, description, user string, payload any,
 ) (int64, error) {
 	j := record{Kind: kind, Operation: &operationRecord{Description: description, User: user, Paused: true}}
-	return r.create(ctx, t, j, payload, false)
+	return r.create(ctx, t, j, payload)
 }
 
 // Expect sets the amount of work of an operation, in any unit. Like Advance, it is safe for concurrent use.

@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/execution"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/introspect"
 	"github.com/cairndb/cairn/sql/session/parameter"
 	"github.com/cairndb/cairn/sql/session/planning"
@@ -209,7 +210,7 @@ func (rn *Runner) subtransaction(ctx context.Context, run func() error) (caught 
 	}
 	// After a serialization failure the transaction can only be retried as a whole, whereas a deadlock is resolved by
 	// releasing the block's locks.
-	needsRestart := err != nil && txn.IsRetryable(err) && !txn.IsDeadlock(err)
+	needsRestart := errors.Is(err, forward.ErrForward) || (txn.IsRetryable(err) && !txn.IsDeadlock(err))
 	if err == nil || needsRestart || rn.Tx.Callers.Failed() {
 		return nil, err
 	}

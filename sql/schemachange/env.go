@@ -103,9 +103,10 @@ type Session struct {
 	// ChangeSettings applies SET or RESET to the settings of a role, database or routine, with the checks of a
 	// session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
-	// BeginTemporary gives the session the name of its new temporary schema, and the job that it must release when it
-	// ends.
+	// BeginTemporary gives the session the name of its new temporary schema, and the job that it must hold until it
+	// ends. That job is created for Holder.
 	BeginTemporary func(schema string, job int64)
+	Holder         jobs.Holder
 	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
 	// set, it terminates them. what is the term for the database in the error.
 	VacateDatabase func(ctx context.Context, what, name string, force bool) error

@@ -52,7 +52,7 @@ func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 		},
 		Database: database.ID,
 	}
-	job, err := env.cleanup.jobs.CreateHeld(ctx, env.tx.kv, temporaryJob, temporaryPayload{id})
+	job, err := env.cleanup.jobs.CreateHeldBy(ctx, env.tx.kv, env.session.Holder, temporaryJob, temporaryPayload{id})
 	if err != nil {
 		return nil, err
 	}

@@ -151,6 +151,9 @@ func init() {
 			Name: AllowRanges, Default: "off", Kind: "bool",
 			Description: "Lets a role that is not a superuser split and place the ranges of its tables.",
 		}, {
+			Name: "forward_transactions", Default: "on", Kind: "bool",
+			Description: "Lets the node that has a transaction's data run it, which saves round trips.",
+		}, {
 			Name: "max_reservation_time", Default: "10s", Kind: "integer", Unit: "ms", minimum: "0",
 			maximum:     "2147483647",
 			Description: "Limits how long a retried statement blocks the writers of tables that its user may not lock.",

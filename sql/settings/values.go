@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -58,6 +59,8 @@ type Values struct {
 	Distribute, ForceParallel bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
+	// Forwards is forward_transactions.
+	Forwards bool
 	// SchemaQuota is max_schema_memory in bytes, or negative for the default.
 	SchemaQuota int64
 	// MaxReservationTime is max_reservation_time.
@@ -106,6 +109,17 @@ func (v *Values) With(p *Parameter, value string) *Values {
 	return &n
 }
 
+// Without returns a copy of v in which a parameter has not been set.
+func (v *Values) Without(p *Parameter) *Values {
+	n, name := v.With(p, p.Default), strings.ToLower(p.Name)
+	n.bytes -= Size(name, p.Default)
+	delete(n.values, name)
+	return n
+}
+
+// All yields the values that have been set, by lower-case name.
+func (v *Values) All() iter.Seq2[string, string] { return maps.All(v.values) }
+
 // Size estimates the memory of a named value in bytes.
 func Size(name, value string) int64 { return entryBytes + int64(len(name)+len(value)) }
 
@@ -143,6 +157,7 @@ func installHooks() {
 		return &v.IdleInTransactionTimeout
 	})
 	duration("idle_session_timeout", func(v *Values) *time.Duration { return &v.IdleSessionTimeout })
+	apply("forward_transactions", func(v *Values, value string) { v.Forwards = value == "on" })
 	duration("max_reservation_time", func(v *Values) *time.Duration { return &v.MaxReservationTime })
 	duration("wal_sender_timeout", func(v *Values) *time.Duration { return &v.WALSenderTimeout })
 	buffer := byName["results_buffer_size"]

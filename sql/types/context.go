@@ -26,6 +26,9 @@ type Context struct {
 	ExpiryTime int64
 	// Clock is the node's clock. If it is nil, the system clock is used.
 	Clock *hlc.Clock
+	// NotBefore is the last time that the session has seen on another node. ClockTime does not fall below it merely
+	// because clocks differ.
+	NotBefore int64
 	// SettingsVersion changes whenever a setting or the current user does. The results of stable functions are valid
 	// only while it stays the same.
 	SettingsVersion uint64
@@ -155,5 +158,9 @@ func (c *Context) ClockTime() int64 {
 	if c == nil || c.Clock == nil {
 		return datetime.TimestampOf(time.Now())
 	}
-	return datetime.TimestampOf(c.Clock.TimeOfDay())
+	now := datetime.TimestampOf(c.Clock.TimeOfDay())
+	if now < c.NotBefore && c.NotBefore-now <= c.Clock.MaxOffset().Microseconds() {
+		return c.NotBefore
+	}
+	return now
 }

@@ -80,6 +80,7 @@ func (u *Runner) Run(
 	ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output,
 ) (client.CommandTag, error) {
 	u.Planner.ReportMisplacedHints(&p.Source)
+	u.Tx.Settled = u.Tx.Settled || !mayBeForwarded(p.Statement.AST)
 	tag, err := u.runSessionStatement(ctx, p, parameters, out)
 	if err != errSchemaChange {
 		if !isRetrySafe(p.Statement.AST) {
@@ -99,6 +100,18 @@ func (u *Runner) Run(
 		return client.CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err
 	}
 	return named(name, err)
+}
+
+// mayBeForwarded reports whether another node can take over a transaction during or after a utility statement. All that
+// such a statement does by itself must be a part of forward.Begin or forward.State.
+func mayBeForwarded(n parser.Node) bool {
+	switch n := n.(type) {
+	case *parser.Transaction:
+		return n.Kind == parser.Begin
+	case *parser.Set, *parser.Show, *parser.Execute, *parser.CallProcedure, *parser.Do:
+		return true
+	}
+	return false
 }
 
 var errSchemaChange = errors.New("the statement is a schema change")

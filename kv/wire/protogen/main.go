@@ -34,7 +34,7 @@ import (
 )
 
 // roots are the directories that are searched for .proto files.
-var roots = []string{"kv", "raftstore"}
+var roots = []string{"kv", "raftstore", "sql"}
 
 // optionsFile declares only options, so no code is generated for it.
 const optionsFile = "kv/wire/options.proto"

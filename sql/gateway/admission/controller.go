@@ -236,6 +236,12 @@ func (c *Controller) mustPause(now time.Duration) bool {
 	return busy
 }
 
+// IsOverloaded reports whether more statements wait than run.
+func (c *Controller) IsOverloaded() bool {
+	s := c.Statistics()
+	return s.Waiting > s.Limit
+}
+
 // Statistics returns the current figures.
 func (c *Controller) Statistics() Statistics {
 	c.mu.Lock()

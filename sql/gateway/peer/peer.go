@@ -91,10 +91,12 @@ type Answer struct {
 	// Silent is set by AskAll, and lists the live nodes that have not answered.
 	Silent []kvpb.NodeID `json:"-"`
 
-	Sessions   []catalog.Activity               `json:"sessions,omitempty"`
-	Locks      []LockedKey                      `json:"locks,omitempty"`
-	Granted    *GrantedLocks                    `json:"granted,omitempty"`
-	Snapshot   *ExportedSnapshot                `json:"snapshot,omitempty"`
+	Sessions []catalog.Activity `json:"sessions,omitempty"`
+	Locks    []LockedKey        `json:"locks,omitempty"`
+	Granted  *GrantedLocks      `json:"granted,omitempty"`
+	Snapshot *ExportedSnapshot  `json:"snapshot,omitempty"`
+	// Delegate is the node that must be asked for Snapshot instead, or 0.
+	Delegate   kvpb.NodeID                      `json:"delegate,omitempty"`
 	Progress   *notify.Progress                 `json:"progress,omitempty"`
 	QueueUsage float64                          `json:"queueUsage,omitempty"`
 	Scans      map[catalog.ID]catalog.ScanCount `json:"scans,omitempty"`
@@ -192,7 +194,29 @@ func (c *Cluster) AskAll(ctx context.Context, r *Request) *Answer {
 			all.Scans[oid] = all.Scans[oid].Plus(count)
 		}
 	}
+	all.Sessions = withDelegates(all.Sessions)
 	return all
+}
+
+// withDelegates combines the row of each delegate with that of its gateway, which holds the advisory locks.
+func withDelegates(rows []catalog.Activity) []catalog.Activity {
+	delegates := map[int32]catalog.Activity{}
+	for _, row := range rows {
+		if row.Delegate {
+			delegates[row.PID] = row
+		}
+	}
+	rows = slices.DeleteFunc(rows, func(row catalog.Activity) bool { return row.Delegate })
+	for i, own := range rows {
+		if d, ok := delegates[own.PID]; ok {
+			d.BackendStart, d.AdvisoryTransaction, d.Advisory = own.BackendStart, own.AdvisoryTransaction, own.Advisory
+			if own.XactStart != catalog.NoTime && d.XactStart != catalog.NoTime {
+				d.XactStart = own.XactStart
+			}
+			rows[i] = d
+		}
+	}
+	return rows
 }
 
 // AskOthers sends a request to the other live nodes concurrently. silent lists those that did not answer in time.

@@ -75,6 +75,9 @@ func (r *Role) usage() Usage {
 	return u
 }
 
+// IsLimited reports whether the role has any budget.
+func (r *Role) IsLimited() bool { return r.limited.Load() }
+
 // Enter reports whether a statement may run. Otherwise it has been queued, and the caller must call Await. A statement
 // is urgent if its session may hold locks. In any case the caller must eventually call Leave.
 func (r *Role) Enter(t *Ticket, urgent bool) bool {

@@ -96,6 +96,20 @@ func BeginsWith(text string, keywords ...string) bool {
 	return s.next() != tokenEnd && isOneOf(text[s.at:s.pos], keywords...)
 }
 
+// AnyBeginsWith is BeginsWith for the start of text and for whatever follows each semicolon.
+func AnyBeginsWith(text string, keywords ...string) bool {
+	if !strings.Contains(text, ";") {
+		return BeginsWith(text, keywords...)
+	}
+	isFirst := true
+	for s := (scanner{text: text}); s.next() != tokenEnd; isFirst = text[s.at:s.pos] == ";" {
+		if isFirst && isOneOf(text[s.at:s.pos], keywords...) {
+			return true
+		}
+	}
+	return false
+}
+
 // longNames returns the identifiers of a valid statement that are too long, except for those with Unicode escapes.
 func longNames(text string) (names []string) {
 	const maxNameBytes = 63

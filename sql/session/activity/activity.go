@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/backstop"
@@ -24,7 +23,6 @@ import (
 	"github.com/cairndb/cairn/sql/session/advisory"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/datetime"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -32,7 +30,7 @@ import (
 //
 // Only the session's goroutine changes Ctx and QueryStart, so it may read them without the mutex.
 type Activity struct {
-	Clock    *hlc.Clock
+	Types    *types.Context
 	Node     kvpb.NodeID
 	Client   client.Connection
 	Request  *client.Request
@@ -74,7 +72,9 @@ type Activity struct {
 	Ctx     context.Context
 	cancel  context.CancelCauseFunc
 	running bool
-	timeout *time.Timer // enforces statement_timeout; nil if none is running
+	// owesCancel is set if the next statement is canceled as soon as it begins.
+	owesCancel bool
+	timeout    *time.Timer // enforces statement_timeout; nil if none is running
 
 	// These are columns of pg_stat_activity. The times are timestamptz values.
 	state, query, applicationName                    string
@@ -109,8 +109,7 @@ func (a *Activity) renewContext() {
 func (a *Activity) BeginStatement(text string, now int64, timeout time.Duration) context.Context {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.running = true
-	a.Meter.Begin()
+	a.beginLocked()
 	a.state, a.query, a.QueryStart, a.stateChange = "active", shownText(text), now, now
 	if a.xactStart == catalog.NoTime {
 		a.xactStart = now
@@ -119,13 +118,21 @@ func (a *Activity) BeginStatement(text string, now int64, timeout time.Duration)
 	return a.Ctx
 }
 
+func (a *Activity) beginLocked() {
+	a.running = true
+	a.Meter.Begin()
+	if a.owesCancel {
+		a.owesCancel = false
+		a.cancel(client.ErrUserRequest)
+	}
+}
+
 // BeginCommit is like BeginStatement, but for the commit that a Sync message of the extended query protocol causes.
 // That commit can be canceled and can time out, but pg_stat_activity does not show it as a statement.
 func (a *Activity) BeginCommit(timeout time.Duration) context.Context {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.running = true
-	a.Meter.Begin()
+	a.beginLocked()
 	a.setTimeoutLocked(timeout)
 	return a.Ctx
 }
@@ -201,6 +208,30 @@ func (a *Activity) CancelStatement() {
 	if a.running {
 		a.cancel(client.ErrUserRequest)
 	}
+}
+
+// CancelInput cancels the running statement of a delegate, or else the next one, because the request may have
+// overtaken it. ForgetCancel ends that.
+func (a *Activity) CancelInput() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.owesCancel = !a.running; a.running {
+		a.cancel(client.ErrUserRequest)
+	}
+}
+
+// ForgetCancel is called when a delegate receives new input.
+func (a *Activity) ForgetCancel() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.owesCancel = false
+}
+
+// Query returns the text of the latest statement, as pg_stat_activity shows it.
+func (a *Activity) Query() string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.query
 }
 
 // nodeOutOfMemory is the cause with which the backstop cancels a statement.
@@ -431,5 +462,5 @@ func (a *Activity) LimitTransactions(limit time.Duration) {
 	a.TimeTransaction(a.inTransaction)
 }
 
-// Now returns the present time as a timestamptz.
-func (a *Activity) Now() int64 { return datetime.TimestampOf(a.Clock.TimeOfDay()) }
+// Now returns the present time as a timestamptz. Only the session's goroutine may call it.
+func (a *Activity) Now() int64 { return a.Types.ClockTime() }

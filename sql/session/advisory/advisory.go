@@ -9,11 +9,13 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/peer"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
@@ -27,6 +29,12 @@ type Locks struct {
 
 	// Terminate ends the session. It is called, from any goroutine, if session-level locks have been lost.
 	Terminate func(*pgerror.Error)
+
+	// gateway is set in a delegate. The session there then holds the locks, and remote stands for them.
+	gateway forward.Gateway
+	remote  txn.RemoteLocks
+	// promised is the time until which a delegate may rely on the locks.
+	promised hlc.Timestamp
 
 	bytes int64 // the memory charged for held and recent
 	// recent lists the acquisitions of the current transaction in the order of their serial numbers, except those of a
@@ -66,6 +74,9 @@ func (a *Locks) Confirm(ctx context.Context) error {
 	if len(a.held) == 0 {
 		return nil
 	}
+	if a.gateway != nil {
+		return a.remote.Confirm(ctx)
+	}
 	err := a.kvLocks.Confirm(ctx)
 	if txn.IsLockLost(err) {
 		return a.explainLoss(err)
@@ -89,7 +100,8 @@ func (a *Locks) explainLoss(err error) error {
 }
 
 // Acquire counts an acquisition of a lock, for the session or for the transaction, and reports whether the session did
-// not hold the lock yet. It returns error 53200 without memory, and those of txn.SessionLocks.Acquire.
+// not hold the lock yet. The caller must then call Protect. It returns error 53200 without memory, and those of
+// txn.SessionLocks.Acquire.
 func (a *Locks) Acquire(
 	ctx context.Context, lock catalog.AdvisoryLock, forTransaction bool, o txn.SessionLockOptions,
 ) (isNew bool, _ error) {
@@ -99,29 +111,36 @@ func (a *Locks) Acquire(
 	if err := a.Account.Resize(&a.bytes, a.size()+lockBytes+acquisitionBytes); err != nil {
 		return false, err
 	}
+	count, held := a.held[lock]
+	var err error
+	switch {
+	case forTransaction && count.transaction > 0:
+		return false, nil
+	case a.gateway != nil:
+		err = a.lockAtGateway(ctx, lock, forTransaction, o)
+	case !held:
+		err = a.lock(ctx, lock, o)
+	}
+	if err != nil {
+		return false, err
+	}
+	a.serial++
+	a.recent = append(a.recent, acquisition{lock, forTransaction, a.serial})
+	a.add(ctx, lock, forTransaction, 1)
+	return !held, nil
+}
+
+func (a *Locks) lock(ctx context.Context, lock catalog.AdvisoryLock, o txn.SessionLockOptions) error {
 	if a.kvLocks == nil {
 		a.mu.Lock()
 		a.kvLocks = a.DB.NewSessionLocks(func() { _ = a.explainLoss(nil) })
-		a.held = map[catalog.AdvisoryLock]counts{}
 		a.mu.Unlock()
 	}
-	count, held := a.held[lock]
-	if !held {
-		err := a.kvLocks.Acquire(ctx, keyOf(lock), o)
-		if txn.IsLockLost(err) {
-			return false, a.explainLoss(err)
-		}
-		if err != nil {
-			return false, err
-		}
-		a.Protect(o.ClientTxn)
+	err := a.kvLocks.Acquire(ctx, keyOf(lock), o)
+	if txn.IsLockLost(err) {
+		return a.explainLoss(err)
 	}
-	if !forTransaction || count.transaction == 0 {
-		a.serial++
-		a.recent = append(a.recent, acquisition{lock, forTransaction, a.serial})
-		a.add(ctx, lock, forTransaction, 1)
-	}
-	return !held, nil
+	return err
 }
 
 // Release undoes one session-level acquisition of a lock. It returns false if there is none.
@@ -148,6 +167,8 @@ func (a *Locks) ReleaseAll(ctx context.Context) {
 func (a *Locks) Protect(t *txn.Txn) {
 	if a.kvLocks != nil {
 		a.kvLocks.Protect(t)
+	} else if a.gateway != nil {
+		a.remote.Protect(t)
 	}
 }
 
@@ -186,13 +207,20 @@ func (a *Locks) add(ctx context.Context, lock catalog.AdvisoryLock, transaction 
 		n = max(n, -count.session)
 		count.session, a.forSession = count.session+n, a.forSession+n
 	}
+	if a.held == nil {
+		a.held = map[catalog.AdvisoryLock]counts{}
+	}
 	a.held[lock] = count
 	if count == (counts{}) {
 		delete(a.held, lock)
 	}
 	a.mu.Unlock()
-	if count == (counts{}) {
+	if a.gateway != nil && n < 0 {
+		a.unlockAtGateway(ctx, lock, transaction, -n)
+	} else if a.gateway == nil && count == (counts{}) {
 		a.kvLocks.Release(ctx, keyOf(lock), lock.Shared)
+	}
+	if count == (counts{}) {
 		a.Account.Trim(&a.bytes, a.size())
 	}
 }

@@ -2,6 +2,10 @@
 package auditor
 
 import (
+	"bytes"
+	"context"
+	"encoding/json"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -9,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/activity"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/dialect"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/types"
@@ -25,6 +30,9 @@ type Auditor struct {
 	Activity *activity.Activity
 	Scope    *scope.Scope
 	Tx       *transaction.Transaction
+
+	// Gateway is set in a delegate, whose records go to the log of its gateway.
+	Gateway forward.Gateway
 
 	// Changes counts the recorded changes of the transaction that have not been undone.
 	Changes int
@@ -64,12 +72,40 @@ func (a *Auditor) record(kind audit.Kind, attributes ...any) error {
 	if a.Request.ForJob {
 		identity = append(identity, "job", true)
 	}
-	err := a.Log.Record(kind, append(identity, attributes...)...)
+	err := a.write(kind, append(identity, attributes...))
 	if err != nil && a.Scope.LoggedInAsSuperuser() {
 		return nil
 	}
 	return err
 }
+
+func (a *Auditor) write(kind audit.Kind, attributes []any) error {
+	if a.Gateway == nil || !a.Log.Wants(kind) {
+		return a.Log.Record(kind, attributes...)
+	}
+	encoded, err := json.Marshal(attributes)
+	if err == nil {
+		_, err = a.Gateway(context.Background(), &forward.Call{Kind: forward.Audit, Name: string(kind), Attributes: encoded})
+	}
+	if pgerror.Code(err) == pgerror.ConnectionFailure { // The record may be that of a commit, so it must be somewhere.
+		return a.Log.Record(kind, attributes...)
+	}
+	return err
+}
+
+// Serve makes a delegate's call of the kind Audit. It returns error 58030 if the record cannot be written.
+func (a *Auditor) Serve(c *forward.Call) error {
+	decoder := json.NewDecoder(bytes.NewReader(c.Attributes))
+	decoder.UseNumber()
+	var attributes []any
+	if err := decoder.Decode(&attributes); err != nil {
+		return err
+	}
+	return a.Log.Record(audit.Kind(c.Name), attributes...)
+}
+
+// HasRecorded reports whether there is a record of the running statement's accesses or of the transaction's changes.
+func (a *Auditor) HasRecorded() bool { return len(a.accessed) > 0 || a.Changes > 0 }
 
 // RecordAction records an action and takes it. Its description must hold no secrets. It returns the error of the
 // action, or 58030 if the record cannot be written.

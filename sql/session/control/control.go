@@ -144,6 +144,25 @@ func (ctl *Control) Fail() {
 	}
 }
 
+// Follow gives a session the state of the transaction that its delegate runs. That has closed all portals here.
+func (ctl *Control) Follow(state transaction.State) {
+	ctl.Portals.CloseAll()
+	switch {
+	case state == transaction.Idle:
+		ctl.finishTransaction()
+	case ctl.Tx.State == transaction.Idle:
+		ctl.Tx.Init()
+	}
+	ctl.Tx.State = state
+}
+
+// FailWithoutSavepoints fails a block whose savepoints have been lost with its delegate. ROLLBACK TO then reports e.
+func (ctl *Control) FailWithoutSavepoints(e *pgerror.Error) {
+	ctl.Follow(transaction.InBlock)
+	ctl.Fail()
+	ctl.undoErr = e
+}
+
 // ClientError converts a statement's error to the one that the client sees.
 func (ctl *Control) ClientError(ctx context.Context, err error) *pgerror.Error {
 	e := client.Cause(ctx, err)

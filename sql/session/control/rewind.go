@@ -87,6 +87,23 @@ func (m *Mark) isWhole() bool { return m.kind&wholeTransaction != 0 }
 // SetMark stores a savepoint in m, to which UndoSince can return. The mark is not charged to the session.
 func (ctl *Control) SetMark(m *Mark) { ctl.mark(m, 0) }
 
+// MarkForWithdrawal stores the state in m to which Withdraw returns.
+func (ctl *Control) MarkForWithdrawal(m *Mark) { ctl.mark(m, wholeTransaction|forRetry) }
+
+// Withdraw undoes the statements since a mark as if they had not been sent, so that another node can run them.
+// transaction.Transaction.CanMove must hold.
+func (ctl *Control) Withdraw(m *Mark) {
+	began := ctl.Types.TransactionTime
+	ctl.Portals.ResetForRetry()
+	if ctl.Tx.KV != nil {
+		ctl.Tx.DiscardKV()
+	}
+	_ = ctl.rewind(context.Background(), m, retried) // Only a return to a savepoint can fail.
+	ctl.replay.forget(ctl.Account)
+	ctl.Observer.Withdraw()
+	ctl.Types.TransactionTime, ctl.Tx.Retried = began, false
+}
+
 // UndoSince rolls back to a savepoint. If it fails with an error of the KV layer, the transaction must be rolled back.
 func (ctl *Control) UndoSince(ctx context.Context, m *Mark) error {
 	return ctl.rewind(ctx, m, rolledBack)

@@ -105,12 +105,12 @@ func (ctl *Control) RunRollbackTo(ctx context.Context, name string) error {
 		return pgerror.New(pgerror.NoActiveSQLTransaction,
 			"ROLLBACK TO SAVEPOINT can only be used in transaction blocks")
 	}
+	if ctl.undoErr != nil {
+		return ctl.undoErr
+	}
 	i, err := ctl.findSavepoint(name)
 	if err != nil {
 		return err
-	}
-	if ctl.undoErr != nil {
-		return ctl.undoErr
 	}
 	if err := ctl.rewind(ctx, &ctl.savepoints[i].Mark, rolledBack); err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/activity"
 	"github.com/cairndb/cairn/sql/session/client"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -43,6 +44,8 @@ type Channels struct {
 	Activity *activity.Activity
 	Tx       *transaction.Transaction
 
+	// Gateway is set in a delegate, which has no Listener.
+	Gateway forward.Gateway
 	// Database is the ID of the session's database.
 	Database uint32
 
@@ -139,6 +142,7 @@ func (n *Channels) trimListener() {
 
 // Close stops listening.
 func (n *Channels) Close() {
+	n.Account.Shrink(int64(len(n.channels)) * channelBytes)
 	n.channels = nil
 	n.trimListener()
 }
@@ -207,6 +211,14 @@ func (n *Channels) NotificationQueueUsage(ctx context.Context) float64 {
 // BeforeCommit begins to listen on the transaction's new channels, so that the session misses nothing that commits
 // afterwards. It returns the errors of notify.Listener.Listen. AfterCommit must follow, even after an error.
 func (n *Channels) BeforeCommit(ctx context.Context) error {
+	if n.Gateway != nil && len(n.changes) > 0 {
+		c := &forward.Call{Kind: forward.Listen}
+		for _, change := range n.changes {
+			c.Channels = append(c.Channels, forward.Setting{Name: change.Channel, Unset: change.Kind == "unlisten"})
+		}
+		_, err := n.Gateway(ctx, c)
+		return err
+	}
 	var added []string
 	for _, c := range n.changes {
 		if c.Kind == "listen" && n.channels[c.Channel] == 0 {
@@ -231,11 +243,33 @@ func (n *Channels) CommitPending(ctx context.Context, t *txn.Txn) error {
 
 // AfterCommit makes the transaction's LISTEN and UNLISTEN statements take effect, or else undoes BeforeCommit.
 func (n *Channels) AfterCommit(committed bool) {
+	if n.Gateway != nil && len(n.changes) > 0 { // The call fails only if the session is ending.
+		_, _ = n.Gateway(context.Background(), &forward.Call{Kind: forward.Listened, Committed: committed})
+	}
 	if committed {
 		n.applyChanges()
 	} else if len(n.changes) > 0 {
 		n.trimListener()
 	}
+}
+
+// Serve makes a delegate's call of the kind Listen or Listened. It returns the errors of BeforeCommit, and 53200.
+func (n *Channels) Serve(ctx context.Context, c *forward.Call) error {
+	if c.Kind == forward.Listened {
+		n.AfterCommit(c.Committed)
+		n.RollbackTo(Mark{})
+		return nil
+	}
+	for _, channel := range c.Channels {
+		change := parser.Listen{Kind: "listen", Channel: channel.Name}
+		if channel.Unset {
+			change.Kind = "unlisten"
+		}
+		if err := n.change(change); err != nil {
+			return err
+		}
+	}
+	return n.BeforeCommit(ctx)
 }
 
 // HasPending reports whether the transaction has notifications to send.

@@ -45,11 +45,14 @@ func (m Monitor) signalBackend(
 	}
 	asking, cancel := context.WithTimeout(ctx, peer.Timeout)
 	defer cancel()
+	node := catalog.NodeOfProcess(pid)
+	if pid == m.Session.ProcessID() { // This statement may be running in a delegate.
+		node = m.Session.Node().ID
+	}
 	ask := func(r *peer.Request) *peer.Answer {
-		a, err := m.Session.Node().Peers.Ask(asking, catalog.NodeOfProcess(pid), r)
+		a, err := m.Session.Node().Peers.Ask(asking, node, r)
 		if err != nil { // An unreachable node is treated as having no sessions.
-			m.Session.Node().Logger.Debug("failed to forward a signal to another node",
-				"node", catalog.NodeOfProcess(pid), "error", err)
+			m.Session.Node().Logger.Debug("failed to forward a signal to another node", "node", node, "error", err)
 			return &peer.Answer{}
 		}
 		return a

@@ -85,6 +85,12 @@ func (o *Observer) CloseCall(c *Call) {
 	c.unrecorded = nil
 }
 
+// Withdraw ends the measurement in progress without a record.
+func (o *Observer) Withdraw() {
+	o.endTrace(nil)
+	o.observation = observation{}
+}
+
 // Measuring reports whether a measurement is in progress.
 func (o *Observer) Measuring() bool { return o.statement != nil }
 

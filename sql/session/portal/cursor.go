@@ -510,8 +510,8 @@ func (ps *Set) RunCloseCursor(n *parser.CloseCursor) (string, error) {
 // NewName returns an unused name for a cursor of PL/pgSQL.
 func (ps *Set) NewName() string {
 	for {
-		ps.unnamed++
-		if name := fmt.Sprintf("<unnamed portal %d>", ps.unnamed); ps.byName[name] == nil {
+		ps.Unnamed++
+		if name := fmt.Sprintf("<unnamed portal %d>", ps.Unnamed); ps.byName[name] == nil {
 			return name
 		}
 	}

@@ -143,6 +143,8 @@ type Set struct {
 	RunUtility func(context.Context, *statement.Prepared, []types.Datum, *execution.Output) (client.CommandTag, error)
 	// CanRestart reports whether a restart of the transaction would undo everything that it has done.
 	CanRestart func() bool
+	// Route is called before a plan with tables runs, unless it is nil. The statement fails with its error.
+	Route func(_ *planning.Cached, values []types.Datum) error
 
 	// mayDefer is the method value mayDeferChecks, which would otherwise be allocated for each statement. outputBegin
 	// is the client.Connection.Mark position at which the running INSERT began.
@@ -154,8 +156,8 @@ type Set struct {
 	byName map[string]*Portal // "" is the unnamed portal
 	free   *Portal            // the last unnamed portal, kept for reuse
 	serial int64              // the serial number of the latest portal
-	// unnamed is the number in the last name that was generated for a cursor of PL/pgSQL.
-	unnamed int64
+	// Unnamed is the number in the last name that was generated for a cursor of PL/pgSQL.
+	Unnamed int64
 }
 
 // Create returns a new portal, which is neither started nor registered under its name.
@@ -299,6 +301,11 @@ func (ps *Set) register(p *Portal) {
 
 // Named returns a portal, or nil. "" is the unnamed portal.
 func (ps *Set) Named(name string) *Portal { return ps.byName[name] }
+
+// HasOnly reports whether p, which may be nil, is the only portal.
+func (ps *Set) HasOnly(p *Portal) bool {
+	return len(ps.byName) == 0 || (len(ps.byName) == 1 && p != nil && ps.byName[p.Name] == p)
+}
 
 // CloseNamed closes a portal, if it exists.
 func (ps *Set) CloseNamed(name []byte) {

@@ -48,6 +48,11 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 
 // runExecutable starts p.executable as a statement of the transaction.
 func (ps *Set) runExecutable(ctx context.Context, p *Portal) error {
+	if ps.Route != nil && len(p.chosen.Tables) > 0 {
+		if err := ps.Route(p.chosen, p.Parameters); err != nil {
+			return err
+		}
+	}
 	p.env.OfClient, p.env.OwesBarrier = p.OfClient && p.cursor == nil && !ps.Tx.InRoutine(), false
 	if !ps.Tx.InRoutine() {
 		if err := ps.guardAgainstUncertainty(ctx, p); err != nil {

@@ -99,7 +99,7 @@ type cursorPosition struct {
 // would open them again.
 func (ps *Set) MarkCursors(m *CursorsMark, onlyHeld bool) {
 	clear(m.positions)
-	m.positions, m.unnamed = m.positions[:0], ps.unnamed
+	m.positions, m.unnamed = m.positions[:0], ps.Unnamed
 	if n := len(ps.byName); n == 0 || (n == 1 && ps.byName[""] != nil) {
 		return // This is the usual case, and iterating over a map is slow.
 	}
@@ -127,7 +127,7 @@ func (ps *Set) RewindCursors(m *CursorsMark) {
 	for _, c := range m.positions {
 		c.cursor.position, c.cursor.current = c.position, c.current
 	}
-	ps.unnamed = m.unnamed
+	ps.Unnamed = m.unnamed
 }
 
 // HoldLoopCursors reads the remaining rows of the cursors of FOR loops, because their transaction is about to end. It

@@ -18,6 +18,16 @@ type identities struct {
 	epoch uint64
 }
 
+func (i *identities) set(name string, id catalog.ID) {
+	if i.ids == nil {
+		i.ids = map[string]catalog.ID{}
+	}
+	i.ids[name], i.epoch = id, 0
+}
+
+// LoginRole returns the ID of the role that has logged in.
+func (sc *Scope) LoginRole() catalog.ID { return sc.identities.ids[sc.Request.User] }
+
 // CheckIdentity terminates the session if the name of one of its current roles has passed to another role. It then
 // returns error 28000.
 func (sc *Scope) CheckIdentity(ctx context.Context) error {
@@ -48,10 +58,7 @@ func (sc *Scope) CheckIdentity(ctx context.Context) error {
 // Become makes a role the current user, and the session user too if g is session_authorization.
 func (sc *Scope) Become(g *settings.Parameter, role *catalog.Role, local bool) {
 	if _, known := sc.identities.ids[role.Name]; !known || role.Name != sc.Request.User {
-		if sc.identities.ids == nil {
-			sc.identities.ids = map[string]catalog.ID{}
-		}
-		sc.identities.ids[role.Name] = role.ID
+		sc.identities.set(role.Name, role.ID)
 	}
 	sc.identities.epoch = 0
 	sc.Settings.Put(g, role.Name, local)
@@ -63,6 +70,6 @@ func (sc *Scope) Become(g *settings.Parameter, role *catalog.Role, local bool) {
 
 // LoggedInAsSuperuser reports whether the role that has logged in is now a superuser, whatever role it has assumed.
 func (sc *Scope) LoggedInAsSuperuser() bool {
-	role := sc.Manager.Role(sc.identities.ids[sc.Request.User])
+	role := sc.Manager.Role(sc.LoginRole())
 	return role != nil && role.Superuser && !sc.Request.ForJob
 }

@@ -90,12 +90,17 @@ func (st *Settings) Rewind(to SettingsSnapshot) {
 // Commit discards the values of SET LOCAL.
 func (st *Settings) Commit() { st.Current = st.nonLocal }
 
-// store sets a value that is already in canonical form. local is set for SET LOCAL.
-func (st *Settings) store(g *settings.Parameter, value string, local bool) {
+// define makes the name of a custom parameter known.
+func (st *Settings) define(g *settings.Parameter) {
 	if st.IsUndefined(g) {
 		st.custom[strings.ToLower(g.Name)] = len(st.custom) + 1
 		st.customBytes += settings.Size(g.Name, "")
 	}
+}
+
+// store sets a value that is already in canonical form. local is set for SET LOCAL.
+func (st *Settings) store(g *settings.Parameter, value string, local bool) {
+	st.define(g)
 	if local {
 		st.Current = st.Current.With(g, value)
 	} else if st.Current == st.nonLocal {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/session/advisory"
+	"github.com/cairndb/cairn/sql/session/forward"
 )
 
 // Temporary tracks a session's temporary schema, which is created together with its first temporary relation.
@@ -14,6 +15,10 @@ type Temporary struct {
 	Advisory *advisory.Locks
 	Scope    *Scope
 
+	// Holder is the process that holds the session's jobs. Gateway is set in a delegate, where that is another one.
+	Holder  jobs.Holder
+	Gateway forward.Gateway
+
 	// jobs are the IDs of cleanup jobs, each of which drops such a schema once the session releases the job, normally
 	// when it ends.
 	jobs []int64
@@ -21,18 +26,32 @@ type Temporary struct {
 	OnCommit bool
 }
 
-// Begin records a new temporary schema and the job that will drop it.
+// Begin records a new temporary schema and the job that will drop it, which has been created for Holder.
 func (tmp *Temporary) Begin(schema string, job int64) {
-	tmp.Scope.TemporarySchema, tmp.jobs = schema, append(tmp.jobs, job)
+	if tmp.Gateway != nil { // The call fails only if the session is ending, and then the job's claim expires.
+		_, _ = tmp.Gateway(context.Background(), &forward.Call{Kind: forward.BeginTemporary, Name: schema, Number: job})
+	} else {
+		tmp.Jobs.Hold(job)
+		tmp.jobs = append(tmp.jobs, job)
+	}
+	tmp.Scope.TemporarySchema = schema
 	tmp.Scope.ApplyNames()
 }
 
 // End releases the jobs that drop the session's temporary relations.
 func (tmp *Temporary) End() {
+	if tmp.Gateway != nil && tmp.Scope.TemporarySchema != "" {
+		_, _ = tmp.Gateway(context.Background(), &forward.Call{Kind: forward.EndTemporary}) // as in Begin
+	}
 	for _, job := range tmp.jobs {
 		tmp.Jobs.Release(context.Background(), job)
 	}
-	if len(tmp.jobs) > 0 {
+	tmp.Forget()
+}
+
+// Forget forgets the temporary schema without dropping it.
+func (tmp *Temporary) Forget() {
+	if tmp.Scope.TemporarySchema != "" {
 		tmp.Scope.TemporarySchema, tmp.jobs, tmp.OnCommit = "", nil, false
 		tmp.Scope.ApplyNames()
 	}

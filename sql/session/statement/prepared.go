@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/activity"
 	"github.com/cairndb/cairn/sql/session/dialect"
 	"github.com/cairndb/cairn/sql/session/execution"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/scope"
 	"github.com/cairndb/cairn/sql/session/transaction"
@@ -46,6 +47,11 @@ type Prepared struct {
 	firstLiterals map[plan.Literal]types.Datum
 	// QueryID identifies the statement in pg_stat_statements. It is 0 before the first execution.
 	QueryID int64
+
+	// dormant is set if the statement has come from another node and has not been used here. Only Name is then valid.
+	// foreign is set until its first plan, during which Columns have only what the client was told of their types.
+	dormant *forward.Statement
+	foreign bool
 
 	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
 	// parameters take their values from the literals of the running query.
@@ -123,6 +129,9 @@ type Set struct {
 	Planner  *planning.Planner
 	Dialect  dialect.Hooks
 
+	// ResolveType returns a user-defined type for a statement that has come from another node.
+	ResolveType func(types.OID) (*types.T, error)
+
 	// Query is the query string that the client has sent, and QueryBytes is the memory charged for its syntax trees.
 	Query      string
 	QueryBytes int64
@@ -134,6 +143,8 @@ type Set struct {
 	bound  *Prepared            // the statement of the unnamed portal, or nil
 	byName map[string]*Prepared // "" is the unnamed statement
 	serial int64                // the serial number of the latest PREPARE
+	// changes counts the changes of byName, except those of the unnamed statement.
+	changes int64
 	// simple holds the statements of simple queries by their key in the statement cache. key is scratch space.
 	simple map[string]cachedQuery
 	key    []byte
@@ -142,10 +153,10 @@ type Set struct {
 	idleBytes, idleCharged int64
 }
 
-// Find returns a prepared statement, or error 26000.
+// Find returns a prepared statement, or error 26000. It also returns the errors of ResolveType.
 func (ss *Set) Find(name []byte) (*Prepared, error) {
 	if p := ss.byName[string(name)]; p != nil {
-		return p, nil
+		return p, ss.wake(p)
 	}
 	if len(name) == 0 {
 		return nil, pgerror.New(pgerror.InvalidSQLStatementName, "unnamed prepared statement does not exist")
@@ -165,6 +176,7 @@ func (ss *Set) Add(p *Prepared) error {
 		ss.byName = map[string]*Prepared{}
 	}
 	ss.byName[p.Name] = p
+	ss.noteChange(p.Name)
 	return nil
 }
 
@@ -175,6 +187,7 @@ func (ss *Set) Remove(name string) {
 		return
 	}
 	delete(ss.byName, name)
+	ss.noteChange(name)
 	if ss.bound != p {
 		ss.Account.Release(&p.Bytes)
 	}
@@ -195,13 +208,13 @@ func (ss *Set) removeNamed() {
 // was told.
 func (ss *Set) SetPlan(p *Prepared, c *planning.Cached) error {
 	columns := c.ResultColumns()
-	if p.Described && !SameColumns(p.Columns, columns) {
+	if p.Described && !p.WasTold(columns) {
 		return ResultTypeChanged()
 	}
 	if err := ss.charge(p, c); err != nil {
 		return err
 	}
-	p.Parameters, p.Columns, p.Described = c.Plan.Parameters, columns, true
+	p.Parameters, p.Columns, p.Described, p.foreign = c.Plan.Parameters, columns, true, false
 	if p.Cached == nil || p.Cached.Plan != c.Plan {
 		ss.dropIdle(p, 0)
 	}
@@ -332,7 +345,13 @@ func (ss *Set) RemoveSince(serial int64) {
 }
 
 // Named returns a prepared statement, or nil. "" is the unnamed statement.
-func (ss *Set) Named(name string) *Prepared { return ss.byName[name] }
+func (ss *Set) Named(name string) *Prepared {
+	p := ss.byName[name]
+	if p != nil {
+		_ = ss.wake(p) // Find reports the error when the statement is to run.
+	}
+	return p
+}
 
 // DiscardAll removes all statements except the unnamed one.
 func (ss *Set) DiscardAll() {
@@ -390,9 +409,12 @@ func (ss *Set) EndQuery() {
 // BindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments. It returns error
 // 26000 if there is no such statement, 42601 for a wrong number of arguments, and the errors of evaluating them.
 func (ss *Set) BindExecute(ctx context.Context, n *parser.Execute) (*Prepared, *bind.Arguments, error) {
-	p := ss.Named(n.Name)
-	if p == nil || n.Name == "" {
+	if n.Name == "" {
 		return nil, nil, Undefined(n.Name)
+	}
+	p, err := ss.Find([]byte(n.Name))
+	if err != nil {
+		return nil, nil, err
 	}
 	if p.Statement.AST == nil || !p.Planned() {
 		return nil, nil, pgerror.Unsupported("EXECUTE of this statement")
@@ -456,7 +478,7 @@ func ParameterBytes(parameters []types.Datum) (bytes int64) {
 func (ss *Set) Shown() []catalog.PreparedStatement {
 	var list []catalog.PreparedStatement
 	for name, p := range ss.byName {
-		if name == "" {
+		if name == "" || ss.wake(p) != nil {
 			continue
 		}
 		one := catalog.PreparedStatement{Name: name, Statement: p.Text, Prepared: p.Created, FromSQL: p.serial > 0,

@@ -87,6 +87,9 @@ func (g *Gate) UseBudget(role *rolebudget.Role) {
 	g.Activity.Meter.Assign(g.budget, g.ReleaseSlot)
 }
 
+// HasBudget reports whether the session's role has any budget.
+func (g *Gate) HasBudget() bool { return g.budget != nil && g.budget.IsLimited() }
+
 // awaitBudget waits until the session's role may run another statement. Those that only manage the transaction or
 // the session do not count.
 func (g *Gate) awaitBudget(ctx context.Context, n parser.Node) error {

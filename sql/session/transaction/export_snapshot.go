@@ -97,6 +97,9 @@ func (cl *Cluster) findSnapshot(ctx context.Context, id string) (*peer.ExportedS
 	asking, cancel := context.WithTimeout(ctx, snapshotTimeout)
 	defer cancel()
 	answer, err := cl.Peers.Ask(asking, catalog.NodeOfProcess(pid), &peer.Request{Snapshot: id, PID: pid})
+	if err == nil && answer.Delegate != 0 {
+		answer, err = cl.Peers.Ask(asking, answer.Delegate, &peer.Request{Snapshot: id, PID: pid})
+	}
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

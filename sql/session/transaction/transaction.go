@@ -69,6 +69,8 @@ type Transaction struct {
 	Scope    *scope.Scope
 	Dialect  dialect.Hooks
 	Limits   catalog.Limits
+	// Gateway is the client's node in a delegate, and otherwise 0.
+	Gateway kvpb.NodeID
 
 	State State
 	// KV and Catalog are nil until Open is called. They are either both nil or both set.
@@ -111,6 +113,8 @@ type Extent struct {
 	Continued bool
 	// Unused is set in such a transaction until the procedure does anything in it other than SET.
 	Unused bool
+	// Settled is set once the transaction has used a table or run a command that ties it to this node.
+	Settled bool
 }
 
 // Retries holds what one attempt of a transaction tells the next. It is zero at the start of each transaction.
@@ -232,6 +236,7 @@ func (tx *Transaction) Open() {
 	}
 	tx.BeginImplicit()
 	o := txn.Options{Name: "sql", Isolation: IsolationLevel(tx.Isolation), AsOf: tx.AsOf, Snapshot: tx.imported}
+	o.Gateway = tx.Gateway
 	o.StableSnapshot = tx.NamedLevel && !tx.Dialect.Rules().FlexibleSnapshots
 	o.LateCommit = o.StableSnapshot || (tx.State == InBlock && o.Isolation.IsWeak())
 	o.ReadOnly = tx.ReadOnly && tx.Scope.TemporarySchema == "" // READ ONLY does not apply to temporary relations.
@@ -312,6 +317,17 @@ func (tx *Transaction) PreventReplay() { tx.Unreplayable = true }
 func (tx *Transaction) HasWorked() bool {
 	inPipeline := tx.State == Implicit && tx.Pipelined
 	return tx.Statements > 0 || tx.HasSavepoints || inPipeline || tx.State == FailedBlock
+}
+
+// CanMove reports whether another node could begin the transaction again without anybody noticing, as far as the
+// transaction itself is concerned.
+func (tx *Transaction) CanMove() bool {
+	isOrdinary := tx.AsOf.IsEmpty() && tx.imported.IsEmpty() && !tx.Deferrable && tx.State != FailedBlock
+	hasEffects := tx.Irreversible.Load() > 0 || tx.xid != 0 || !tx.FirstDraw.IsEmpty() || len(tx.atEnd) > 0
+	if !isOrdinary || hasEffects || tx.Settled || tx.Retried || tx.Continued || len(tx.LargeObjects) > 0 {
+		return false
+	}
+	return tx.KV == nil || tx.KV.IsUnused()
 }
 
 // IdleState returns the state that pg_stat_activity shows between statements.

@@ -42,7 +42,7 @@ func (ch *Changer) statementEnv(user, text string, following iter.Seq[parser.Nod
 			AllowHistory:     ch.Planner.AllowHistory,
 			CallEventTrigger: ch.Routines.CallEventTrigger, Replica: ch.Settings.Current.Replica,
 			RunScript:      ch.Routines.RunExtensionScript,
-			BeginTemporary: ch.Temporary.Begin, VacateDatabase: ch.vacateDatabase,
+			BeginTemporary: ch.Temporary.Begin, Holder: ch.Temporary.Holder, VacateDatabase: ch.vacateDatabase,
 			ActAs: ch.Guard.MaintainAs, LoadAs: ch.Guard.RestrictTo, ValidateAs: ch.Guard.ValidateAs,
 			ForbidBlock: ch.Tx.ForbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](ch.Services),
 			RequireRanges: func(action string) error {

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/session/forward"
+)
+
+// forwarding implements forward.Cluster.
+type forwarding struct{ node *Node }
+
+var _ forward.Cluster = forwarding{}
+
+func (f forwarding) Leaseholder(key []byte) kvpb.NodeID { return f.node.router.CachedLeaseholder(key) }
+
+func (f forwarding) ForgetLeaseholder(key []byte) { f.node.router.ForgetLeaseholder(key) }
+
+func (f forwarding) IsFit(id kvpb.NodeID) bool {
+	s, known := f.node.directory.Status(id)
+	return known && stays(s) && s.Condition == kvpb.Healthy && s.Binary == version.This && !f.node.stopping.contains(id)
+}
+
+func (f forwarding) Dial(ctx context.Context, id kvpb.NodeID) (net.Conn, error) {
+	address, known := f.node.directory.Address(id)
+	if !known || f.node.killed.Load() {
+		return nil, fmt.Errorf("node %d cannot be reached", id)
+	}
+	return f.node.dialer.DialStream(ctx, address)
+}
+
+func (f forwarding) WhileResponsive(id kvpb.NodeID) context.Context {
+	address, _ := f.node.directory.Address(id)
+	return f.node.dialer.WhileResponsive(address)
+}

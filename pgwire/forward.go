@@ -1,0 +1,221 @@
+package pgwire
+
+import (
+	"encoding/binary"
+	"errors"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/forward"
+)
+
+const (
+	// maxForwardedBind limits the Bind message with which a transaction may be forwarded, because it must be copied.
+	maxForwardedBind = 64 << 10
+	// maxControlNames limits the names in forwarded.effects. Beyond it, any statement may do anything.
+	maxControlNames = 100
+)
+
+// forwarded is what a connection knows of the messages that it has passed to a delegate. The gateway sends at most one
+// request at a time, which ends with a Query, a Sync or a FunctionCall, and the delegate answers each part of it.
+type forwarded struct {
+	// bind is the body of the last Bind that the session here has handled, or empty if that was too long.
+	bind, input []byte
+	// outlook covers the current request, of which parts have been sent. last is the kind of the last message.
+	outlook forward.Outlook
+	parts   int
+	last    byte
+	// owed is the number of ReadyForQuery messages for which the client waits. It can be 2 after COPY.
+	owed int
+	// effects has the effects of the statements and portals that the delegate has created, unless they are plain. Its
+	// keys begin with 'S' or 'P'. isUnnamedReplaced is set if the unnamed statement is among those.
+	effects           map[string]forward.Effect
+	isUnnamedReplaced bool
+}
+
+// query handles a Query message. isForwarded is set if that includes the ReadyForQuery.
+func (c *connection) query(text string) (isForwarded bool, _ error) {
+	err := c.session.Query(text)
+	if !errors.Is(err, forward.ErrForward) {
+		return false, err
+	}
+	if c.beginForwarding('Q', append([]byte(text), 0), nil) {
+		return true, nil
+	}
+	return c.query(text)
+}
+
+// execute handles an Execute message with the given body, which is nil for a FunctionCall.
+func (c *connection) execute(portal []byte, limit int64, body []byte) error {
+	err := c.session.Execute(portal, limit)
+	if !errors.Is(err, forward.ErrForward) {
+		return err
+	}
+	if body == nil || len(c.forwarded.bind) == 0 {
+		c.forwarder.Stay()
+	} else if c.beginForwarding('E', body, c.forwarded.bind) {
+		return nil
+	}
+	return c.session.Execute(portal, limit)
+}
+
+// keepBind remembers the body of a Bind message.
+func (c *connection) keepBind(body []byte) {
+	c.forwarded.bind = c.forwarded.bind[:0]
+	if c.forwarder != nil && len(body) <= maxForwardedBind {
+		c.forwarded.bind = append(c.forwarded.bind, body...)
+	}
+}
+
+func (c *connection) beginForwarding(kind byte, body, bind []byte) bool {
+	w := &c.forwarded
+	w.outlook, w.parts, w.owed, w.isUnnamedReplaced = c.forwarder.Outlook(), 0, 0, false
+	clear(w.effects)
+	return c.forward(kind, body, bind)
+}
+
+// forward passes a message to the delegate, with the rest of its request as far as that has arrived, and the responses
+// to the client. It returns false if the session here must handle the message instead.
+func (c *connection) forward(kind byte, body, bind []byte) bool {
+	f, w := c.forwarder, &c.forwarded
+	following := c.gather(kind, body)
+	isUnanswered := w.parts == 1
+	sendErr := f.Send(w.input, bind)
+	for err := sendErr; err == nil && c.writer.err == nil; {
+		frame, isLast, receiveErr := f.Receive()
+		if err = receiveErr; err != nil {
+			break
+		}
+		c.reader.begin, following, isUnanswered = c.reader.begin+following, 0, false
+		c.deliver(frame)
+		switch {
+		case c.writer.err != nil:
+		case isLast && frame.Copying:
+			err = c.forwardCopyData()
+		case isLast:
+			return true
+		}
+	}
+	e := f.Lose(w.outlook, isUnanswered, sendErr)
+	if e == nil {
+		return false
+	}
+	c.reader.begin += following
+	if w.owed == 0 {
+		c.failed(true, e)
+	}
+	for range w.owed {
+		c.failed(false, e)
+		c.ready()
+	}
+	return true
+}
+
+// deliver passes a frame of the delegate to the client.
+func (c *connection) deliver(frame *forward.Frame) {
+	w := &c.forwarded
+	c.writer.out = append(c.writer.out, frame.Data...)
+	switch frame.Kind {
+	case forward.Output:
+		_ = c.writer.flush()
+	case forward.Terminate:
+		c.aborted = true
+	case forward.Ready:
+		c.ready()
+		w.owed--
+		if w.owed == 0 {
+			w.outlook, w.parts = c.forwarder.Outlook(), 0
+		}
+	case forward.Waiting:
+		if frame.Copying && w.last == 'S' { // COPY ignores it.
+			w.owed, w.last = w.owed-1, 0
+		}
+	}
+}
+
+// forwardCopyData sends the client's next messages during COPY FROM STDIN, unless the delegate speaks first.
+func (c *connection) forwardCopyData() error {
+	ctx, stop := c.forwarder.AwaitDelegate()
+	kind, body, err := c.readDuring(ctx)
+	isTooLarge := ctx.Err() == nil && c.session.Terminated() == nil
+	stop()
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && isTooLarge {
+		kind, body = 'f', append([]byte(e.Message), 0)
+	} else if err != nil {
+		return nil
+	}
+	c.reader.begin += c.gather(kind, body)
+	return c.forwarder.Send(c.forwarded.input, nil)
+}
+
+// gather puts a message and the buffered rest of its request into the input. It returns the length of that rest, which
+// it leaves in the reader.
+func (c *connection) gather(kind byte, body []byte) (following int) {
+	w, r := &c.forwarded, c.reader
+	if cap(w.input) > keptReadBytes {
+		w.input = nil
+	}
+	w.input = append(binary.BigEndian.AppendUint32(append(w.input[:0], kind), uint32(len(body)+4)), body...)
+	w.parts++
+	rest := r.buffer[r.begin:r.end]
+	for !c.note(kind, body) && len(rest) >= 5 {
+		length := 1 + int(binary.BigEndian.Uint32(rest[1:]))
+		if length < 5 || length > len(rest) || !isFrontendMessage(rest[0]) || rest[0] == 'X' {
+			break
+		}
+		kind, body, following, rest = rest[0], rest[5:length], following+length, rest[length:]
+	}
+	w.input = append(w.input, r.buffer[r.begin:r.begin+following]...)
+	r.readsAhead = r.readsAhead || r.end == len(r.buffer)
+	return following
+}
+
+// note adds a message to the outlook, and reports whether it ends a request.
+func (c *connection) note(kind byte, body []byte) (isLast bool) {
+	w, f := &c.forwarded, fields{body: body}
+	switch kind {
+	case 'Q':
+		for _, effect := range c.forwarder.Effects(string(f.text())) {
+			w.outlook.Add(effect)
+		}
+	case 'P':
+		name, effect := f.name(), forward.Plain
+		if effects := c.forwarder.Effects(string(f.text())); len(effects) > 0 {
+			effect = effects[0]
+		}
+		w.setEffect('S', name, effect)
+		w.isUnnamedReplaced = w.isUnnamedReplaced || len(name) == 0
+	case 'B':
+		portal, statement := f.name(), f.name()
+		effect, isKnown := w.effects["S"+string(statement)]
+		if !isKnown && (len(statement) > 0 || !w.isUnnamedReplaced) {
+			effect = c.forwarder.EffectOf(statement)
+		}
+		w.setEffect('P', portal, effect)
+	case 'E':
+		effect := w.effects["P"+string(f.name())]
+		if len(w.effects) == maxControlNames {
+			effect = forward.Unknown
+		}
+		w.outlook.Add(effect)
+	case 'F':
+		w.outlook.Add(forward.Plain)
+	}
+	isLast = kind == 'Q' || kind == 'S' || kind == 'F'
+	if isLast {
+		w.owed++
+	}
+	w.last = kind
+	return isLast
+}
+
+func (w *forwarded) setEffect(kind byte, name []byte, effect forward.Effect) {
+	switch {
+	case len(w.effects) == maxControlNames:
+	case effect == forward.Plain:
+		delete(w.effects, string(kind)+string(name))
+	case w.effects == nil:
+		w.effects = map[string]forward.Effect{string(kind) + string(name): effect}
+	default:
+		w.effects[string(kind)+string(name)] = effect
+	}
+}

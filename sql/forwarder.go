@@ -1,0 +1,466 @@
+package sql
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/gateway/audit"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/client"
+	"github.com/cairndb/cairn/sql/session/control"
+	"github.com/cairndb/cairn/sql/session/forward"
+	"github.com/cairndb/cairn/sql/session/listen"
+	"github.com/cairndb/cairn/sql/session/planning"
+	"github.com/cairndb/cairn/sql/session/portal"
+	"github.com/cairndb/cairn/sql/session/scope"
+	"github.com/cairndb/cairn/sql/session/transaction"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+const (
+	// maxForwardedCost is the estimated cost of a first statement above which the gateway keeps it. Such a query gains
+	// little from fewer round trips, and should use the processors of all nodes.
+	maxForwardedCost = 100_000
+	// maxWithdrawnTime limits the work that is discarded in order to forward a statement.
+	maxWithdrawnTime = 250 * time.Millisecond
+	// A node gets no transactions for refusalPause after it has refused one, and for overloadPause after it has reported
+	// a queue. A plan keeps its transactions for scatteredPause after one has used the data of several nodes.
+	refusalPause, overloadPause, scatteredPause = time.Second, 20 * time.Millisecond, 5 * time.Second
+	// terminationWait is how long a terminated session waits for its delegate to end.
+	terminationWait = time.Second
+)
+
+// Forwarder is the gateway's end of the protocol of package forward. It belongs to the goroutine of its session.
+//
+// Session.Query and Session.Execute return forward.ErrForward, without failing the transaction, if another node should
+// run it. The connection then either calls Stay and repeats the call, or passes that message to Send. While IsActive
+// holds, it passes all further messages to Send too, and calls Receive after each Send until the delegate waits.
+type Forwarder struct {
+	s    *Session
+	pool *forward.Pool
+	// links has one element for each node on which the session has a delegate. active is that of the transaction.
+	links  map[kvpb.NodeID]*delegateLink
+	active *delegateLink
+	offer  offer
+	turn   turn
+}
+
+// offer describes statements that may be forwarded, from the start of their first attempt until a delegate accepts.
+type offer struct {
+	isOpen bool
+	mark   control.Mark
+	output int64 // the client.Connection.Mark position
+	portal *portal.Portal
+	// target and plan are set once a plan has chosen a node. isHarmless is set if the statement may run twice.
+	target     kvpb.NodeID
+	plan       *planning.Cached
+	isHarmless bool
+	skip       int // see forward.Begin
+}
+
+// turn is the state of the exchange with the active delegate.
+type turn struct {
+	sent int64 // the number of Input frames of the transaction
+	// isAccepted or isRefused is set once the delegate has answered. isStranded is forward.State.Stranded.
+	isAccepted, isRefused, isStranded bool
+	// ctx is nil unless the gateway waits for the delegate. A cancel request ends it.
+	ctx context.Context
+	// early is a frame that has arrived during AwaitDelegate. giveUp is set once the session has been terminated.
+	early  *forward.Frame
+	giveUp <-chan time.Time
+}
+
+type delegateLink struct {
+	*forward.PooledLink
+	shared sharedState
+}
+
+// Forwarder enables the forwarding of transactions. It returns nil if the session never forwards any.
+func (s *Session) Forwarder() *Forwarder {
+	if s.server.links != nil && !s.request.Replication && s.forwarder == nil {
+		s.forwarder = &Forwarder{s: s, pool: s.server.links}
+		s.kept.Portals.Route = s.forwarder.route
+	}
+	return s.forwarder
+}
+
+// runOrForward is Retrier.Run for statements of the client. p is their portal, or nil in the simple protocol. It
+// returns forward.ErrForward after it has undone them.
+func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() error) error {
+	f, isResumed := s.forwarder, s.resumption.isSet
+	s.resumption = resumption{}
+	if f == nil || s.tx.Settled || isResumed {
+		return s.retrier.Run(ctx, fn)
+	}
+	s.tx.BeginImplicit()
+	o := &f.offer
+	hasFixedSnapshot := s.tx.Statements > 0 && (s.tx.HasStableSnapshot() || s.tx.Isolation == "repeatable read")
+	o.isOpen = s.kept.Settings.Current.Forwards && !hasFixedSnapshot && !s.tx.HasSavepoints
+	o.output, o.portal, o.target, o.skip = s.client.Mark(), p, 0, 0
+	s.control.MarkForWithdrawal(&o.mark)
+	err := s.retrier.Run(ctx, fn)
+	o.isOpen = false
+	switch {
+	case err == nil || o.target == 0:
+		return err
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case !f.canMove(): // A function has caught the error and gone on.
+		return client.Error(err)
+	}
+	s.client.Rewind(o.output)
+	s.control.Withdraw(&o.mark)
+	return forward.ErrForward
+}
+
+// route implements portal.Set.Route.
+func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
+	s, o := f.s, &f.offer
+	if o.isOpen && !s.tx.Settled && o.target == 0 {
+		o.target, o.plan = f.choose(c, values), c
+		o.isHarmless = c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
+	}
+	if o.isOpen && o.target != 0 && f.canMove() {
+		return forward.ErrForward
+	}
+	s.tx.Settled = true
+	return nil
+}
+
+// choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one.
+func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID {
+	s, p := f.s, c.Plan
+	needsOneRequest := p.ReadOnly && s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
+	if needsOneRequest || p.ReadsHistory || p.Root == nil || p.Root.Estimated().Cost > maxForwardedCost {
+		return 0
+	}
+	node, _ := forward.Locate(f.pool.Cluster, p, c.Tables[0], values)
+	if node == 0 || node == s.server.config.Node || !f.pool.Accepts(node) {
+		return 0
+	}
+	now := s.activity.Now()
+	if now-s.types.StatementTime > maxWithdrawnTime.Microseconds() {
+		return 0
+	}
+	if now-c.Scattered.Load() < scatteredPause.Microseconds() {
+		return 0
+	}
+	return node
+}
+
+// canMove reports whether the session has only state that travels, and has done nothing that cannot be withdrawn.
+// TestSessionStateIsClassified fails for a new kind of state.
+func (f *Forwarder) canMove() bool {
+	s, o, kept := f.s, &f.offer, &f.s.kept
+	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() {
+		return false
+	}
+	isListening := kept.Notifications.Listener != nil || kept.Notifications.Mark() != listen.Mark{}
+	if isListening || kept.Advisory.HoldsAny() || kept.Scope.TemporarySchema != "" {
+		return false
+	}
+	if p := o.portal; p != nil && kept.Statements.Named(p.Prepared.Name) != p.Prepared {
+		return false // The delegate could not bind it.
+	}
+	_, isBuffered := s.client.Output(o.output, o.output)
+	return isBuffered && kept.Portals.HasOnly(o.portal)
+}
+
+// Stay makes the session run the message here that has returned forward.ErrForward, when it is repeated.
+func (f *Forwarder) Stay() { f.s.resumption = resumption{isSet: true, skip: f.offer.skip} }
+
+// IsActive reports whether the client's messages belong to a delegate. f may be nil.
+func (f *Forwarder) IsActive() bool { return f != nil && f.active != nil }
+
+// Effects returns the effects of the statements in a Query or a Parse message that is about to be sent.
+func (f *Forwarder) Effects(text string) []forward.Effect {
+	effects := f.s.kept.Statements.Effects(text)
+	if f.active == nil && f.offer.skip < len(effects) {
+		return effects[f.offer.skip:]
+	}
+	return effects
+}
+
+// EffectOf returns the effect of a prepared statement that the gateway knows.
+func (f *Forwarder) EffectOf(name []byte) forward.Effect { return f.s.kept.Statements.EffectOf(name) }
+
+// Outlook returns that of a delegate which has been sent nothing more.
+func (f *Forwarder) Outlook() forward.Outlook { return forward.Outlook{InBlock: f.s.tx.HasBlock()} }
+
+var errLinkBroken = errors.New("the link to the delegate is broken")
+
+// Send passes whole messages to the delegate. bind is as in forward.Begin. After an error, nothing has been passed, and
+// the caller must call Lose.
+func (f *Forwarder) Send(messages, bind []byte) error {
+	s, frame := f.s, forward.Frame{Kind: forward.Input, Data: messages}
+	if f.active == nil {
+		f.turn = turn{ctx: s.activity.BeginStatement(s.kept.Statements.Query, s.types.StatementTime, 0)}
+		if err := f.begin(&frame, bind); err != nil {
+			return err
+		}
+	} else if f.turn.ctx == nil {
+		f.turn.ctx = s.activity.BeginCommit(0)
+	}
+	f.turn.sent++
+	return f.active.Send(&frame)
+}
+
+// begin makes the link to the target of the offer the active one, and completes the transaction's first frame.
+func (f *Forwarder) begin(frame *forward.Frame, bind []byte) (err error) {
+	s, node := f.s, f.offer.target
+	l := f.links[node]
+	if l == nil || !l.Claim() {
+		delete(f.links, node)
+		l = &delegateLink{shared: sharedState{settings: s.kept.Settings.ShareInitial()}}
+		if frame.Open, err = f.describeSession(); err != nil {
+			return err
+		}
+		if l.PooledLink, err = f.pool.Take(f.turn.ctx, node); err != nil {
+			return err
+		}
+		if f.links == nil {
+			f.links = map[kvpb.NodeID]*delegateLink{}
+		}
+		f.links[node] = l
+	}
+	f.active = l
+	s.delegateNode.Store(int32(node))
+	frame.Changes = []forward.State{s.exportState(&l.shared, true)}
+	frame.Begin = &forward.Begin{
+		Isolation: s.tx.Isolation, NamedLevel: s.tx.NamedLevel, ReadOnly: s.tx.ReadOnly, Pipelined: s.tx.Pipelined,
+		Bind: bind, Skip: int64(f.offer.skip),
+	}
+	return nil
+}
+
+func (f *Forwarder) describeSession() (*forward.Open, error) {
+	s, c := f.s, &f.s.server.config
+	request, err := json.Marshal(&s.request)
+	return &forward.Open{
+		Version: uint64(version.This.Own), Gateway: c.Node, Process: s.activity.PID, Request: request,
+		Role: int64(s.kept.Scope.LoginRole()), Initial: scope.Difference(s.server.defaults, s.kept.Settings.Initial),
+		Claimant: s.kept.Temporary.Holder.Claimant, AuditsAll: c.Audit.Wants(audit.Definition),
+	}, err
+}
+
+// Receive returns the delegate's next frame of the kind Output, Waiting, Ready or Terminate, whose changes it has
+// applied. isLast is set if no further one is due before the next Send. After an error the caller must call Lose.
+func (f *Forwarder) Receive() (frame *forward.Frame, isLast bool, err error) {
+	s, t := f.s, &f.turn
+	if frame = f.next(); frame == nil || frame.Kind == forward.Refused {
+		t.isRefused = frame != nil
+		return nil, false, errLinkBroken
+	}
+	for i := range frame.Changes {
+		if err := s.importState(&f.active.shared, &frame.Changes[i]); err != nil {
+			s.Terminate(client.Error(err))
+		}
+		t.isStranded = frame.Changes[i].Stranded
+	}
+	isLast = frame.Kind != forward.Output && frame.Consumed == t.sent
+	switch {
+	case frame.Kind == forward.Terminate:
+		s.Terminate(frame.Failure.Err())
+		f.discard()
+		f.endTurn()
+		return frame, true, nil
+	case frame.End != nil:
+		f.end(frame.End)
+	}
+	if isLast && !frame.Copying {
+		f.endTurn()
+	}
+	return frame, isLast, nil
+}
+
+// next returns the next frame that is not a Request, or nil if the link is broken. Meanwhile it serves the delegate's
+// calls, and passes on cancel requests and the session's termination.
+func (f *Forwarder) next() *forward.Frame {
+	s, t, l := f.s, &f.turn, f.active
+	for {
+		frame, canceled := t.early, t.ctx.Done()
+		t.early = nil
+		if t.giveUp != nil {
+			canceled = nil
+		}
+		if frame == nil {
+			select {
+			case frame = <-l.Frames:
+			case <-t.giveUp:
+			case <-canceled:
+				f.interrupt()
+				continue
+			}
+		}
+		if frame != nil && frame.Kind != forward.Refused && !t.isAccepted {
+			t.isAccepted = true
+			f.pool.Forwarded.Add(1)
+			s.control.Follow(s.tx.State)
+		}
+		if frame == nil || frame.Kind != forward.Request {
+			return frame
+		}
+		result := &forward.Result{}
+		result.SetError(f.serve(frame.Call, result))
+		_ = l.Send(&forward.Frame{Kind: forward.Response, Result: result}) // An error closes Frames.
+	}
+}
+
+// interrupt tells the delegate why the context of the turn has ended. An error closes the link's Frames.
+func (f *Forwarder) interrupt() {
+	s, t := f.s, &f.turn
+	if reason := s.Terminated(); reason != nil {
+		_ = f.active.Send(&forward.Frame{Kind: forward.Terminate, Failure: forward.FailureOf(reason)})
+		t.giveUp = time.After(terminationWait)
+		return
+	}
+	_ = f.active.Send(&forward.Frame{Kind: forward.Cancel})
+	s.activity.EndStatement(s.tx.IdleState(), s.types.StatementTime)
+	t.ctx = s.activity.BeginCommit(0)
+}
+
+// serve makes a call of the delegate.
+func (f *Forwarder) serve(c *forward.Call, r *forward.Result) error {
+	ctx, cancel := context.WithCancelCause(f.turn.ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(f.active.RequestContext(), func() { cancel(client.ErrUserRequest) })()
+	var err error
+	switch kept := &f.s.kept; c.Kind {
+	case forward.Lock, forward.ConfirmLocks:
+		err = kept.Advisory.Serve(ctx, c, r)
+	case forward.Unlock:
+		err = kept.Advisory.Serve(context.Background(), c, r)
+	case forward.Listen, forward.Listened:
+		err = kept.Notifications.Serve(ctx, c)
+	case forward.BeginTemporary:
+		kept.Temporary.Begin(c.Name, c.Number)
+	case forward.EndTemporary:
+		kept.Temporary.End()
+	case forward.Audit:
+		err = f.s.audit.Serve(c)
+	default:
+		err = pgerror.Newf(pgerror.Internal, "unknown call %d of a delegate", c.Kind)
+	}
+	if err != nil && ctx.Err() != nil {
+		return client.Cause(ctx, err)
+	}
+	return err
+}
+
+// AwaitDelegate returns a context for reading the data of COPY from the client. It ends when Receive has work to do.
+// The caller must call stop before any other method.
+func (f *Forwarder) AwaitDelegate() (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(f.turn.ctx)
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		select {
+		case f.turn.early = <-f.active.Frames:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, func() { cancel(); <-stopped }
+}
+
+func (f *Forwarder) endTurn() {
+	s := f.s
+	f.turn.ctx = nil
+	s.activity.TimeTransaction(s.tx.State != transaction.Idle)
+	s.types.Ctx = s.activity.EndStatement(s.tx.IdleState(), s.activity.Now())
+}
+
+// end is called when the delegate has returned the session.
+func (f *Forwarder) end(e *forward.End) {
+	s, node := f.s, f.active.Node
+	f.active.Release()
+	f.deactivate()
+	if e.Query != "" {
+		s.activity.ReplaceQuery(e.Query)
+	}
+	switch {
+	case e.Misplaced != nil:
+		f.pool.Cluster.ForgetLeaseholder(e.Misplaced)
+	case e.Scattered:
+		f.offer.plan.Scattered.Store(s.activity.Now())
+	case e.Overloaded && !s.server.config.Admission.IsOverloaded():
+		f.pool.Pause(node, overloadPause)
+	}
+}
+
+func (f *Forwarder) deactivate() {
+	s := f.s
+	f.active = nil
+	s.delegateNode.Store(0)
+	if s.kept.Scope.TemporarySchema != "" { // Other nodes do not wait for this one to see such a change.
+		s.server.awaitSchema(context.Background())
+	}
+}
+
+func (f *Forwarder) discard() {
+	if l := f.active; l != nil {
+		delete(f.links, l.Node)
+		l.Discard()
+		f.deactivate()
+	}
+}
+
+// Lose gives up a delegate that cannot be reached. o covers the statements since the last ReadyForQuery. isUnanswered
+// is set if the client has seen no response to them, and they were all in the last Send, whose result was sendErr.
+//
+// If the result is nil, the caller must pass those messages to the session instead. Otherwise it is their error, which
+// is 40001 or 40003, and the transaction has failed.
+func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *pgerror.Error {
+	s, t := f.s, &f.turn
+	defer f.endTurn()
+	f.discard()
+	hasNotRun := isUnanswered && (sendErr != nil || t.isRefused)
+	if !t.isAccepted && (hasNotRun || (f.offer.isHarmless && o.IsSingle())) {
+		f.pool.Pause(f.offer.target, refusalPause)
+		f.Stay()
+		return nil
+	}
+	f.pool.Lost.Add(1)
+	o.MayCommit = o.MayCommit && !hasNotRun
+	s.kept.Advisory.LoseDelegate(o.MayCommit)
+	s.kept.Notifications.AfterCommit(false)
+	s.kept.Sequences.DropReserved()
+	s.kept.Statements.Remove("") // The delegate may have replaced it.
+	if t.isStranded {
+		s.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection because a part of its state was lost").
+			WithDetail("The session changed its dialect or created a temporary slot in a transaction on another node."))
+	}
+	e, rollsBack := o.Error(), isUnanswered && o.OnlyRollsBack() && s.tx.HasBlock()
+	if o.InBlock || rollsBack {
+		s.control.FailWithoutSavepoints(e)
+	} else {
+		s.kept.Portals.CloseAll()
+		s.control.Rollback()
+	}
+	if rollsBack {
+		return nil
+	}
+	return e
+}
+
+// close ends the session's delegates. It waits briefly for one with a transaction, which may hold locks.
+func (f *Forwarder) close() {
+	if f.active != nil {
+		f.s.Terminate(pgerror.New(pgerror.ConnectionFailure, "the client has disconnected"))
+		f.turn.ctx = f.s.activity.BeginCommit(0)
+		for f.active != nil {
+			if _, _, err := f.Receive(); err != nil {
+				f.discard()
+			}
+		}
+	}
+	for _, l := range f.links {
+		if l.Claim() {
+			f.pool.Put(l.PooledLink)
+		}
+	}
+}
