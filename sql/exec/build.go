@@ -115,7 +115,7 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 			m.inputs = append(m.inputs, built)
 		}
 	}
-	m.gather, m.part = b.gatherFor(m, before), b.part
+	m.gather, m.part, m.hedged = b.gatherFor(m, before), b.part, b.hedged
 	b.columns += len(s)
 	m.meteredColumns = max(0, min(len(s), b.columns-freeColumns))
 	b.stats[n] = m
@@ -205,8 +205,10 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 // measured wraps each operator and does four things for it. If the operator returns rows together with an error
 // (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
 // large. It lets other nodes produce the rows instead (gather). And it counts rows, and time for EXPLAIN ANALYZE.
+// The rows count against the budget of a hedge, so no operator can yield them without end.
 type measured struct {
-	part plan.Outcome // see builder.part
+	part   plan.Outcome // see builder.part
+	hedged *hedge       // see builder.hedged
 	plan.ActualStats
 	rt        *runtime
 	node      plan.Node
@@ -275,8 +277,12 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
+	if m.Rows >= vector.Size && m.hedged.isOverBudget() { // With fewer rows, the result may be complete already.
+		return nil, errOverBudget
+	}
 	b, err := m.next(ctx)
 	if b != nil {
+		m.rt.addWork(m.hedged, (int(m.Rows%yieldedPerPair)+b.Length)/yieldedPerPair)
 		m.Rows += int64(b.Length)
 	}
 	if m.rt.interrupted.Load() {

@@ -29,7 +29,9 @@ type hedge struct {
 	held           *rowStore
 	emitted        int
 	decided, ended bool
-	stored, out    vector.Batch
+	// mayReturn is set while the fallback of a LIMIT has yielded no rows.
+	mayReturn   bool
+	stored, out vector.Batch
 }
 
 // errOverBudget makes a hedge abandon its first input.
@@ -42,6 +44,8 @@ const (
 	cachedPerPair, joinedPerPair, storedPerPair = 8, 4, 2
 	// It also pays for so many calls of a function without a kernel, bytes of their results, and bytes that spill.
 	callsPerPair, resultBytesPerPair, spilledBytesPerPair = 4, 32, 64
+	// And it pays for so many rows that any operator yields.
+	yieldedPerPair = 64
 )
 
 // addWork adds work other than reading to Query.Work, and to the hedge that contains its operator, which may be nil.
@@ -115,6 +119,7 @@ func (h *hedge) abandons(err error) bool {
 func (h *hedge) use(ctx context.Context, input int) error {
 	h.held.reset()
 	h.current, h.emitted, h.decided, h.ended = input, 0, input == 1, false
+	h.mayReturn = input == 1 && h.node.Role == plan.NoCorrection && h.required == nil
 	if h.node.Role != plan.NoCorrection && h.part == plan.Completed {
 		h.rt.correction = outcomes[h.node.Role][input]
 	}
@@ -205,7 +210,25 @@ func (h *hedge) Next(ctx context.Context) (*vector.Batch, error) {
 	if h.ended {
 		return nil, nil
 	}
-	return h.read(ctx)
+	b, err := h.read(ctx)
+	if err != nil && h.mayReturn && isRowError(err) {
+		return h.returnToFirst(ctx)
+	}
+	h.mayReturn = false
+	return b, err
+}
+
+// returnToFirst runs the first input of a LIMIT without a budget, because the fallback has failed for a row that may
+// lie beyond the limit.
+func (h *hedge) returnToFirst(ctx context.Context) (*vector.Batch, error) {
+	if err := h.inputs[1].Close(); err != nil {
+		return nil, err
+	}
+	h.budget.Store(math.MaxInt64)
+	if err := h.use(ctx, 0); err != nil {
+		return nil, err
+	}
+	return h.Next(ctx)
 }
 
 func (h *hedge) Close() error {

@@ -42,7 +42,7 @@ const (
 	// ReadsAllInput means that the operator reads its inputs to the end, however few of its rows are read.
 	ReadsAllInput
 	// Abandonable means that a Hedge may stop the operator at any point and run another plan. It takes no locks, shares
-	// no state with operators outside it, and counts its reads against the budget.
+	// no state with operators outside it, and counts its reads against the budget. The executor counts its rows.
 	Abandonable
 )
 
