@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // The cheapest plan below a LIMIT often reads an index in order and discards rows until it has enough. Its estimate
@@ -36,7 +37,7 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 	if gainsLittle || o.violations(safe) > o.violations(limit) || !o.Apply(plan.HedgeLimit) {
 		return limit
 	}
-	if !forced && cost <= 2*limit.Cost { // The bet would gain too little.
+	if !forced && cost <= 2*limit.Cost && !queryMayFail(safe) { // The bet would gain too little.
 		return limitOver(safe)
 	}
 	h := newHedge(g, limit, limitOver(safe), cost)
@@ -66,8 +67,9 @@ func entriesRead(n plan.Node) float64 {
 
 // isRepeatable reports whether a physical plan can be abandoned at any point without any effect.
 func isRepeatable(n plan.Node) bool {
-	pure := n.Properties().Has(plan.Abandonable)
-	plan.VisitNodeScalars(n, func(s plan.Scalar) { pure = pure && !plan.IsVolatile(s) && !callsRoutine(s) })
+	hasEffects := func(f *types.Bound) bool { return f.Volatility == 'v' || f.Routine != nil || f.UserDefined }
+	pure := n.Properties().Has(plan.Abandonable) && !slices.ContainsFunc(plan.NodeFunctions(n), hasEffects)
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { pure = pure && !plan.AnyCall(s, hasEffects) })
 	visitSubqueries(n, func(q *plan.Subquery) { pure = pure && isRepeatable(q.Query) })
 	return pure && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
 }

@@ -263,7 +263,7 @@ func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID)
 
 // NodeIsVolatile reports whether a tree calls a volatile function or has other side effects, such as row locks.
 func NodeIsVolatile(n Node) bool {
-	return AnyNodeScalar(n, IsVolatile) || anySetFunction(n, isVolatileFunction) || hasSideEffects(n)
+	return AnyNodeScalar(n, IsVolatile) || anyNodeFunction(n, isVolatileFunction) || hasSideEffects(n)
 }
 
 func hasSideEffects(n Node) bool {

@@ -57,16 +57,53 @@ func ownVolatility(s Scalar) byte {
 		return callVolatility(e)
 	case *Cast:
 		return e.Cast.Volatility
-	case *Distinct:
-		return e.Equal.Volatility
-	case *NullIf:
-		return e.Equal.Volatility
-	case *InList:
-		return e.Equal.Volatility
-	case *AnyAll:
-		return e.Operator.Volatility
+	}
+	if f := FunctionOf(s); f != nil {
+		return f.Volatility
 	}
 	return 'i'
+}
+
+// FunctionOf returns the function or operator that the root of s applies, or nil.
+func FunctionOf(s Scalar) *types.Bound {
+	switch e := s.(type) {
+	case *Call:
+		return e.Function
+	case *Distinct:
+		return e.Equal
+	case *NullIf:
+		return e.Equal
+	case *InList:
+		return e.Equal
+	case *AnyAll:
+		return e.Operator
+	}
+	return nil
+}
+
+// NodeFunctions returns the aggregate, window and set-returning functions that n calls outside of its expressions.
+func NodeFunctions(n Node) (functions []*types.Bound) {
+	var sets []SetItem
+	switch n := n.(type) {
+	case *Aggregate:
+		for _, a := range n.Aggregates {
+			functions = append(functions, a.Function)
+		}
+	case *Window:
+		for _, w := range n.Functions {
+			functions = append(functions, w.Function)
+		}
+	case *FunctionScan:
+		sets = n.Sets
+	case *ProjectSet:
+		sets = n.Sets
+	}
+	for _, s := range sets {
+		if s.Function != nil {
+			functions = append(functions, s.Function)
+		}
+	}
+	return functions
 }
 
 // callVolatility returns the volatility of a call. A few functions, such as text || anynonarray and quote_literal, are
@@ -84,32 +121,38 @@ func callVolatility(e *Call) byte {
 	return e.Function.Volatility
 }
 
-// IsVolatile reports whether s calls a volatile function, so that the number of its evaluations must not change.
-func IsVolatile(s Scalar) bool { return AnyCall(s, isVolatileFunction) }
+// IsVolatile reports whether s calls a volatile function, so that the number of its evaluations must not change. As in
+// PostgreSQL, the constraints of a domain do not count.
+func IsVolatile(s Scalar) bool {
+	return AnyScalar(s, func(x Scalar) bool { return callsDirectly(x, isVolatileFunction) })
+}
 
-// AnyCall reports whether s, or a subquery in it, calls a function for which test is true.
+// AnyCall reports whether s, or a subquery or the constraint of a domain in it, calls a function for which test is
+// true.
 func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
 	return AnyScalar(s, func(x Scalar) bool {
-		if q, ok := x.(*Subquery); ok {
-			return anySetFunction(q.Query, test)
+		d, ok := x.(*DomainValue)
+		if !ok {
+			return callsDirectly(x, test)
 		}
-		c, ok := x.(*Call)
-		return ok && test(c.Function)
+		return slices.ContainsFunc(d.Checks, func(c Check) bool { return AnyCall(c.Expr, test) }) ||
+			slices.ContainsFunc(d.Fields, func(f Scalar) bool { return AnyCall(f, test) }) || AnyCall(d.Elements, test)
 	})
 }
 
-// anySetFunction reports whether a tree, not counting its subqueries, calls a set-returning function for which test is
-// true.
-func anySetFunction(n Node, test func(*types.Bound) bool) bool {
-	var sets []SetItem
-	switch n := n.(type) {
-	case *FunctionScan:
-		sets = n.Sets
-	case *ProjectSet:
-		sets = n.Sets
+// callsDirectly is AnyCall for the root of s, which includes the operators of a subquery but not their expressions.
+func callsDirectly(s Scalar, test func(*types.Bound) bool) bool {
+	if q, ok := s.(*Subquery); ok {
+		return anyNodeFunction(q.Query, test)
 	}
-	return slices.ContainsFunc(sets, func(s SetItem) bool { return s.Function != nil && test(s.Function) }) ||
-		slices.ContainsFunc(n.Inputs(), func(input Node) bool { return anySetFunction(input, test) })
+	f := FunctionOf(s)
+	return f != nil && test(f)
+}
+
+// anyNodeFunction reports whether test is true for one of the NodeFunctions of any node of a tree.
+func anyNodeFunction(n Node, test func(*types.Bound) bool) bool {
+	return slices.ContainsFunc(NodeFunctions(n), test) ||
+		slices.ContainsFunc(n.Inputs(), func(input Node) bool { return anyNodeFunction(input, test) })
 }
 
 func isVolatileFunction(f *types.Bound) bool { return f.Volatility == 'v' }
