@@ -176,11 +176,34 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	if c == nil {
 		return nil, false
 	}
+	c.Traits = c.traitsIn(context)
 	c.addGuard()
 	if cacheable {
 		castCache.Store(key, c)
 	}
 	return c, true
+}
+
+// traitsIn returns the Traits of a cast that was requested in a context.
+func (c *BoundCast) traitsIn(context CastContext) Traits {
+	from, to := c.From, c.To
+	switch {
+	case c.Relabel:
+		return Total
+	case to.Category == 'S' && (to.Typmod < 0 || context == ExplicitCast): // An explicit cast truncates.
+		return Total
+	case isTrueArray(from) && isTrueArray(to) && !to.IsVector():
+		if element, ok := FindCast(from.Elem, to.Elem.WithTypmod(to.Typmod), context); ok {
+			return element.Traits
+		}
+	case !CanCast(from, to, ImplicitCast):
+	case from.Family == IntFamily && from.Category == 'N' && to.Typmod < 0 &&
+		(to.Family != IntFamily || from.OID != Int8OID): // A bigint may not fit in an oid.
+		return Total
+	case from.Category == 'N' || from.Category == 'D' || from.Category == 'T': // numbers, times and intervals
+		return Overflows
+	}
+	return 0
 }
 
 // addGuard wraps the cast's function in a guard (see guard.go), which limits its memory and lets it be canceled when

@@ -279,7 +279,9 @@ type BoundCast struct {
 	// Procedure names the cast's function, as in Overload. It is empty for casts through text, element-wise casts and
 	// relabeling.
 	Procedure string
-	eval      func(ctx *Context, d Datum) (Datum, error)
+	// Traits is Total or Overflows, or zero if the cast may fail for any value.
+	Traits Traits
+	eval   func(ctx *Context, d Datum) (Datum, error)
 }
 
 // NewCast returns an immutable cast that is not in pg_cast. eval is never called with NULL.

@@ -80,8 +80,8 @@ type Traits uint32
 
 const (
 	// Total functions accept all arguments. The next three have just one kind of error: a result that is out of range,
-	// or an invalid first or second argument, such as a unit or a divisor. Any other function may fail for any row, and
-	// so is not computed for rows that the query would have filtered out.
+	// or an invalid first or second argument, such as a unit or a divisor. They can be combined. Any other function may
+	// fail for any row, and so is not computed for rows that the query would have filtered out.
 	Total Traits = 1 << iota
 	Overflows
 	ChecksFirstArgument

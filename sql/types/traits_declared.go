@@ -15,15 +15,15 @@ var declarations = []Declaration{
 		timestamp_pl_interval timestamp_mi_interval timestamp_mi interval_pl_timestamp
 		timestamptz_pl_interval timestamptz_mi_interval interval_pl_timestamptz
 		interval_pl interval_mi interval_um interval_mul mul_d_interval`},
-	{0, ChecksSecondArgument, `interval_div cash_div_cash cash_div_flt4 cash_div_flt8 cash_div_int2 cash_div_int4
-		cash_div_int8`},
+	{0, ChecksSecondArgument | Overflows, `interval_div cash_div_cash cash_div_flt4 cash_div_flt8 cash_div_int2
+		cash_div_int4 cash_div_int8`},
 	{0, ChecksFirstArgument, `date_part extract date_trunc(text,timestamp) date_trunc(text,timestamptz)
 		date_trunc(text,interval)`},
+	{0, Overflows, "date_part(text,date) date_trunc(text,timestamp) date_trunc(text,timestamptz)"},
 
 	{0, Total, `lower upper btrim char_length length(text) length(bpchar) length(bytea) length(bit) length(tsvector)
 		textcat byteacat bitcat tsvector_concat jsonb_concat xideq xidneq
 		jsonb_object_field jsonb_object_field_text jsonb_array_element jsonb_array_element_text
-		json_object_field json_object_field_text json_array_element json_array_element_text
 		jsonb_contains jsonb_contained arraycontains arraycontained arrayoverlap network_overlap
 		range_overlaps range_contains range_contained_by range_contains_elem elem_contained_by_range
 		multirange_overlaps_multirange multirange_overlaps_range multirange_contains_elem multirange_contains_range

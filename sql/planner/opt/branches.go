@@ -23,8 +23,8 @@ func isBranch(s plan.Scalar, i int) bool {
 type guard struct {
 	// isConditional is set within any branch.
 	isConditional bool
-	// preventsErrors is set within CASE and COALESCE, for which SQL defines the order of evaluation.
-	preventsErrors bool
+	// isInCase is set within CASE and COALESCE, whose branches are assumed to be rare.
+	isInCase bool
 	// conditions are true for the rows that reach the enclosing operands of AND and OR.
 	conditions []plan.Scalar
 }
@@ -41,7 +41,7 @@ func (g guard) within(s plan.Scalar, i int) guard {
 	case *plan.Or:
 		g.conditions = append(slices.Clip(g.conditions), &plan.Not{Argument: &plan.Or{Arguments: x.Arguments[:i]}})
 	default:
-		g.preventsErrors = true
+		g.isInCase = true
 	}
 	return g
 }
@@ -55,13 +55,16 @@ const (
 )
 
 // joinsDespite reports whether the correlated subquery e should become a join although g may keep rows from reaching
-// it. That requires an equality with the outer row, and is so in two cases:
+// it. That requires an equality with the outer row, and that no part of it can fail. It is then so in two cases:
 //
 //   - Many rows are expected to reach it, and it has only equalities, so that a wrong estimate costs one scan at most.
 //   - No index serves the equalities, so each run would scan all rows. The join costs about as much as one run, and a
 //     wrong estimate of the number of runs could make the query quadratic.
 func (o *optimizer) joinsDespite(e *plan.Subquery, g guard) bool {
 	rows := o.normalizedQuery(e)
+	if rareOverflow.isReachedIn(rows) || rareOverflow.isReachedBy(inlinedComparison(e)) {
+		return false
+	}
 	if p, ok := rows.(*plan.Project); ok {
 		rows = p.Input
 	}
@@ -83,12 +86,7 @@ func (o *optimizer) joinsDespite(e *plan.Subquery, g guard) bool {
 	if len(equalities) == 0 {
 		return false
 	}
-	if g.preventsErrors {
-		if queryMayFail(rows) || plan.AnyNodeScalar(rows, rareOverflow.isReachedBy) ||
-			slices.ContainsFunc(e.Left, rareOverflow.isReachedBy) {
-			return false
-		}
-	} else if len(equalities) == len(on) && o.selectivity(g.conditions) >= commonShare {
+	if !g.isInCase && len(equalities) == len(on) && o.selectivity(g.conditions) >= commonShare {
 		return true
 	}
 	return !isIndexed && (len(equalities) == len(on) || o.selectivity(equalities) <= maxMatchingShare)

@@ -17,42 +17,98 @@ type risk int
 
 const (
 	noRisk risk = iota
-	// rareOverflow is that of types with a very large range, and of implicit casts. integerOverflow is more likely.
+	// rareOverflow is that of types with a very large range. likelyOverflow is that of integers and of numeric(p, s).
 	rareOverflow
-	integerOverflow
-	// invalidInput is an error for ordinary values.
+	likelyOverflow
+	// invalidInput is an error for ordinary values. It is assumed for any operation that is not known to be safer.
 	invalidInput
 )
 
-// riskOf returns the risk of the operation at the root of s.
+// riskOf returns the risk of the operation at the root of s. For a subquery, that includes the operators of its query.
 func riskOf(s plan.Scalar) risk {
 	switch e := s.(type) {
+	case *plan.Constant, *plan.Variable, *plan.Parameter, *plan.And, *plan.Or, *plan.Not, *plan.IsNull, *plan.IsTruth,
+		*plan.Case, *plan.Let, *plan.Coalesce, *plan.Extremum, *plan.RowOf, *plan.Field, *plan.Subscript:
+		return noRisk
 	case *plan.Call:
-		switch {
-		case callMayFail(e):
-			return invalidInput
-		case !e.Function.Has(types.Overflows):
-			return noRisk
-		case plan.IsInteger(e.Type()):
-			return integerOverflow
-		}
-		return rareOverflow
+		return riskOfCall(e.Function, e.Arguments...)
+	case *plan.AnyAll:
+		return riskOfCall(e.Operator, e.Left, e.Array)
+	case *plan.Distinct, *plan.NullIf, *plan.InList:
+		return riskOfCall(plan.FunctionOf(s))
 	case *plan.Cast:
-		switch {
-		case e.Cast.Relabel || plan.IsText(e.Cast.To):
-		case !types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast):
-			return invalidInput
-		case !plan.IsInteger(e.Input.Type()):
-			return rareOverflow
+		return riskOfTraits(e.Cast.Traits, e.Cast.To)
+	case *plan.ArrayOf:
+		if !e.Nested && !e.T.IsVector() {
+			return noRisk
 		}
 	case *plan.Subquery:
-		if e.Kind == plan.One { // It fails if it yields several rows.
+		if e.Kind != plan.One && e.Kind != plan.Rows { // These fail for several rows, or for arrays of unequal sizes.
+			return riskOfOperators(e.Query)
+		}
+	}
+	return invalidInput
+}
+
+// riskOfCall returns the risk of a function. Arguments that are omitted may have any value.
+func riskOfCall(f *types.Bound, arguments ...plan.Scalar) risk {
+	isFixed := func(i int) bool { return i < len(arguments) && plan.ColumnsOf(arguments[i]).Empty() }
+	switch {
+	case f.Compares != "":
+		return noRisk
+	case f.Has(types.ChecksFirstArgument) && !isFixed(0), f.Has(types.ChecksSecondArgument) && !isFixed(1):
+		return invalidInput
+	case f.Meaning == types.Divide || f.Meaning == types.Modulo:
+		divisor, ok := arguments[1].(*plan.Constant)
+		if !ok || (!divisor.Value.Null && isZero(divisor)) {
 			return invalidInput
 		}
-	case *plan.DomainValue:
+		if f.Meaning == types.Modulo || (plan.IsInteger(f.Return) && divisor.Value.I != -1) {
+			return noRisk
+		}
+		return riskOfTraits(types.Overflows, f.Return)
+	case (f.Meaning == types.Sum || f.Meaning == types.Average) && plan.IsInteger(f.Args[0]):
+		return noRisk // The result has a wider type.
+	}
+	return riskOfTraits(f.Traits, f.Return)
+}
+
+// riskOfTraits returns the risk of a function or a cast whose checked arguments are valid.
+func riskOfTraits(traits types.Traits, result *types.T) risk {
+	isNarrow := plan.IsInteger(result) || (result.Family == types.DecimalFamily && result.Typmod >= 0)
+	switch {
+	case traits&types.Overflows != 0 && isNarrow:
+		return likelyOverflow
+	case traits&types.Overflows != 0:
+		return rareOverflow
+	case traits&(types.Total|types.ChecksFirstArgument|types.ChecksSecondArgument) != 0:
+		return noRisk
+	}
+	return invalidInput
+}
+
+// riskOfOperators returns the highest risk of the nodes of a tree, apart from their expressions.
+func riskOfOperators(n plan.Node) (highest risk) {
+	switch x := n.(type) {
+	case *plan.Aggregate, *plan.Window, *plan.FunctionScan, *plan.ProjectSet:
+		for _, f := range plan.NodeFunctions(n) {
+			highest = max(highest, riskOfCall(f))
+		}
+	case *plan.Limit:
+		if !plan.ColumnsOf(x.Count, x.Offset).Empty() { // It may be negative.
+			return invalidInput
+		}
+	case *plan.Scan, *plan.VirtualScan, *plan.Append, *plan.Values, *plan.Input, *plan.Fetch, *plan.Filter,
+		*plan.Project, *plan.Join, *plan.JoinGroup, *plan.IndexJoin, *plan.LookupJoin, *plan.Sort, *plan.DistinctRows,
+		*plan.SetOperation, *plan.Hedge, *plan.LockRows, *plan.With, *plan.CTEScan, *plan.RecursiveUnion,
+		*plan.WorkScan, *plan.BidirectionalSearch:
+	default:
 		return invalidInput
 	}
-	return noRisk
+	for _, input := range n.Inputs() {
+		highest = max(highest, riskOfOperators(input))
+	}
+	return highest
 }
 
 // isReachedBy reports whether any part of s has at least the risk r. A rare overflow that depends on no column, such
@@ -64,24 +120,14 @@ func (r risk) isReachedBy(s plan.Scalar) bool {
 	})
 }
 
+// isReachedIn reports whether any operator or expression of a tree has at least the risk r.
+func (r risk) isReachedIn(n plan.Node) bool {
+	return riskOfOperators(n) >= r || plan.AnyNodeScalar(n, r.isReachedBy)
+}
+
 // mayFail reports whether a condition can raise an error for some row. It ignores overflow, because PostgreSQL too
 // evaluates conditions for arbitrary rows.
 func mayFail(s plan.Scalar) bool { return invalidInput.isReachedBy(s) }
-
-func callMayFail(c *plan.Call) bool {
-	switch f := c.Function; {
-	case isTotal(f) || f.Compares != "":
-		return false
-	case f.Has(types.ChecksFirstArgument):
-		return !plan.ColumnsOf(c.Arguments[0]).Empty()
-	case f.Has(types.ChecksSecondArgument):
-		return !plan.ColumnsOf(c.Arguments[1]).Empty()
-	case f.Meaning == types.Divide || f.Meaning == types.Modulo:
-		divisor, ok := c.Arguments[1].(*plan.Constant)
-		return !ok || (!divisor.Value.Null && isZero(divisor))
-	}
-	return true
-}
 
 func isZero(k *plan.Constant) bool {
 	switch k.T.Family {
@@ -96,32 +142,17 @@ func isZero(k *plan.Constant) bool {
 }
 
 // queryMayFail reports whether a tree can raise an error for some row, so that it must not be computed for more rows
-// than the query asks for. Integer overflow counts in a projection, which PostgreSQL evaluates only for the rows that
+// than the query asks for. A likely overflow counts in a projection, which PostgreSQL evaluates only for the rows that
 // pass the conditions.
-func queryMayFail(n plan.Node) bool {
-	fails := false
-	switch x := n.(type) {
-	case *plan.Project:
-		fails = slices.ContainsFunc(x.Items, func(i plan.Item) bool { return integerOverflow.isReachedBy(i.Value) })
-	case *plan.Aggregate:
-		fails = slices.ContainsFunc(x.Aggregates, aggregateMayFail)
-	case *plan.Window:
-		fails = slices.ContainsFunc(x.Functions, func(f plan.WindowItem) bool { return !isTotal(f.Function) })
-	case *plan.FunctionScan:
-		fails = slices.ContainsFunc(x.Sets, setMayFail)
-	case *plan.ProjectSet:
-		fails = slices.ContainsFunc(x.Sets, setMayFail)
-	}
-	plan.VisitNodeScalars(n, func(s plan.Scalar) { fails = fails || mayFail(s) })
-	return fails || slices.ContainsFunc(n.Inputs(), queryMayFail)
+func queryMayFail(n plan.Node) bool { return invalidInput.isReachedIn(n) || projectionMayOverflow(n) }
+
+func projectionMayOverflow(n plan.Node) bool {
+	overflows := func(i plan.Item) bool { return likelyOverflow.isReachedBy(i.Value) }
+	p, ok := n.(*plan.Project)
+	return (ok && slices.ContainsFunc(p.Items, overflows)) || slices.ContainsFunc(n.Inputs(), projectionMayOverflow)
 }
 
-func aggregateMayFail(a plan.AggregateItem) bool { return !isTotal(a.Function) }
-
-func setMayFail(s plan.SetItem) bool { return s.Function != nil && !isTotal(s.Function) }
-
-// isTotal reports whether a function is known to accept all inputs whose result is in range.
-func isTotal(f *types.Bound) bool { return f.Has(types.Total | types.Overflows) }
+func aggregateMayFail(a plan.AggregateItem) bool { return riskOfCall(a.Function) == invalidInput }
 
 // guardedKey wraps a join key that may raise an error in a CASE, so that it is computed only for rows that satisfy
 // those join conditions which use only the key's own input. The parameter side holds that input's columns. For other

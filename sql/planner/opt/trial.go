@@ -93,19 +93,18 @@ func (o *optimizer) outlineOf(n plan.Node) string {
 }
 
 // isRisky reports whether a physical tree may be far slower than another plan, or fail where that does not.
-func isRisky(n plan.Node) bool { return hasLoop(n, false) || mayFailInSearch(n, false) }
+func isRisky(n plan.Node) bool { return hasLoop(n, false) || mayFailInSearch(n) }
 
-// mayFailInSearch reports whether a physical tree has an expression that may fail, and that another plan may evaluate
-// for other rows. isSearching says that the tree is below a node that selects rows.
-func mayFailInSearch(n plan.Node, isSearching bool) (found bool) {
+// mayFailInSearch reports whether a physical tree has an operation that may fail, and that another plan may apply to
+// other rows. That is so for all but the nodes above those that select the rows.
+func mayFailInSearch(n plan.Node) (found bool) {
 	switch n.(type) {
-	case *plan.Insert, *plan.Update, *plan.Delete, *plan.Project, *plan.Sort, *plan.Aggregate, *plan.With:
-	default:
-		isSearching = true
+	case *plan.Insert, *plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers, *plan.Project,
+		*plan.Sort, *plan.Aggregate, *plan.With:
+		visitSubqueries(n, func(q *plan.Subquery) { found = found || mayFailInSearch(q.Query) })
+		return found || slices.ContainsFunc(n.Inputs(), mayFailInSearch)
 	}
-	found = isSearching && plan.AnyNodeScalar(n, rareOverflow.isReachedBy)
-	visitSubqueries(n, func(q *plan.Subquery) { found = found || mayFailInSearch(q.Query, isSearching) })
-	return found || slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return mayFailInSearch(in, isSearching) })
+	return rareOverflow.isReachedIn(n)
 }
 
 // hasLoop reports whether a physical tree may read many entries, or compare many rows, for each of many rows. Only
@@ -117,9 +116,10 @@ func hasLoop(n plan.Node, isRepeated bool) (found bool) {
 		found = isRepeated && !readsUniqueKey(x)
 	case *plan.Append:
 		found, inputs = isRepeated, nil
-	case *plan.Values, *plan.WorkScan:
-	case *plan.BidirectionalSearch:
-		found = true
+	case *plan.FunctionScan, *plan.VirtualScan, *plan.CTEScan, *plan.Input:
+		found = isRepeated
+	case *plan.ProjectSet:
+		found = isRepeated || !plan.IsEmptyRow(x.Input)
 	case *plan.LookupJoin:
 		found = !x.Unique
 	case *plan.Join:
@@ -130,8 +130,11 @@ func hasLoop(n plan.Node, isRepeated bool) (found bool) {
 		}
 	case *plan.RecursiveUnion:
 		found, inputs = hasLoop(x.Step, true), inputs[:1]
-	default: // Any other source may yield many rows.
-		found = isRepeated && len(inputs) == 0
+	case *plan.Values, *plan.WorkScan, *plan.Filter, *plan.Project, *plan.IndexJoin, *plan.Fetch, *plan.Sort,
+		*plan.Limit, *plan.Aggregate, *plan.DistinctRows, *plan.Window, *plan.SetOperation, *plan.Hedge, *plan.With,
+		*plan.LockRows, *plan.Insert, *plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
+	default:
+		found = true
 	}
 	visitSubqueries(n, func(q *plan.Subquery) { found = found || hasLoop(q.Query, isRepeated || len(q.Outer) > 0) })
 	return found || slices.ContainsFunc(inputs, func(in plan.Node) bool { return hasLoop(in, isRepeated) })

@@ -38,20 +38,75 @@ func TestTraits(t *testing.T) {
 
 // permittedErrors returns the SQLSTATEs that a function may raise, or nil if it may raise any.
 func permittedErrors(o *types.Overload) []string {
-	overflows := []string{"22003", "22008"}
-	switch {
-	case o.Has(types.Total) || o.Compares != "":
-		return []string{}
-	case o.Has(types.Overflows):
-		return overflows
-	case o.Has(types.ChecksFirstArgument):
-		return append(overflows, "22023", "0A000")
-	case o.Has(types.ChecksSecondArgument):
-		return append(overflows, "22012", "22025")
-	case o.Meaning == types.Divide || o.Meaning == types.Modulo:
-		return append(overflows, "22012")
+	if o.Meaning == types.Divide || o.Meaning == types.Modulo {
+		return []string{"22003", "22012"}
 	}
-	return nil
+	if o.Compares != "" {
+		return []string{}
+	}
+	return errorsOfTraits(o.Traits)
+}
+
+func errorsOfTraits(traits types.Traits) (permitted []string) {
+	for trait, codes := range map[types.Traits]string{
+		types.Total: "", types.Overflows: "22003 22008", types.ChecksFirstArgument: "22023 0A000",
+		types.ChecksSecondArgument: "22012 22025",
+	} {
+		if traits&trait != 0 {
+			permitted = append(append([]string{}, permitted...), strings.Fields(codes)...)
+		}
+	}
+	return permitted
+}
+
+// TestTraitsOfCasts checks the casts between all types with boundary values, also with modifiers.
+func TestTraitsOfCasts(t *testing.T) {
+	var sources, targets []*types.T
+	for name := range values {
+		if from, ok := types.ByName(name); ok {
+			sources = append(sources, from)
+		}
+	}
+	for _, c := range types.AllCasts() {
+		to, _ := types.ByOID(c.To)
+		if !slices.Contains(sources, to) && !slices.Contains(targets, to) {
+			targets = append(targets, to)
+		}
+	}
+	for name, typmod := range map[string]int32{
+		"numeric": 5<<16 + 2 + 4, "_numeric": 5<<16 + 2 + 4, "varchar": 5, "bpchar": 5, "bit": 1, "varbit": 1,
+		"timestamp": 0, "timestamptz": 0, "time": 0, "interval": 0x7fff << 16,
+	} {
+		to, _ := types.ByName(name)
+		targets = append(targets, to.WithTypmod(typmod))
+	}
+	checked := 0
+	for _, from := range sources {
+		for _, to := range slices.Concat(sources, targets) {
+			for _, context := range []types.CastContext{types.AssignmentCast, types.ExplicitCast} {
+				if cast, ok := types.FindCast(from, to, context); ok && cast.Traits != 0 {
+					checked++
+					checkCast(t, cast, values[from.Name])
+				}
+			}
+		}
+	}
+	if checked < 500 {
+		t.Errorf("only %d casts were checked", checked)
+	}
+}
+
+func checkCast(t *testing.T, cast *types.BoundCast, texts []string) {
+	for _, text := range texts {
+		list, ok := parsed([]*types.T{cast.From}, []string{text})
+		if !ok {
+			continue
+		}
+		_, err := cast.Eval(&types.Context{}, list[0])
+		if err != nil && !slices.Contains(errorsOfTraits(cast.Traits), pgerror.Code(err)) {
+			t.Errorf("the cast of %q from %s to %s has failed against its traits: %v", text, cast.From, cast.To, err)
+		}
+	}
 }
 
 // A localCall is a function with lists of arguments, which is evaluated without a server.
@@ -84,7 +139,13 @@ func callsOf(o *types.Overload) (calls []localCall) {
 			continue
 		}
 		call := localCall{Bound: f, signature: o.Name + "(" + strings.Join(names, ", ") + ")"}
-		for _, texts := range combinations(call.signature, 400, domainsOf(o.Name, names)) {
+		domains := domainsOf(o.Name, names)
+		for i, name := range names {
+			if name == "json" { // It accepts strings that cannot be converted to text.
+				domains[i] = append(domains[i], `{"a": "\u0000"}`, `["\u0000"]`)
+			}
+		}
+		for _, texts := range combinations(call.signature, 400, domains) {
 			if list, ok := parsed(arguments, texts); ok {
 				call.lists = append(call.lists, list)
 			}
