@@ -81,8 +81,9 @@ func (s *rowSet) add(b *vector.Batch) (bytes int64, err error) {
 	return bytes, err
 }
 
-// contains returns the result for the current values of the placeholders.
-func (s *rowSet) contains() (types.Datum, error) {
+// contains returns the result for the current values of the placeholders. It is false instead of NULL if twoValued is
+// set, which needs no search.
+func (s *rowSet) contains(twoValued bool) (types.Datum, error) {
 	s.probe = s.probe[:0]
 	for i, operand := range s.left {
 		d, err := evalOne(operand)
@@ -98,11 +99,11 @@ func (s *rowSet) contains() (types.Datum, error) {
 	mayEqual := func(row []string) bool {
 		return slices.EqualFunc(s.probe, row, func(a, b string) bool { return a == b || a == "" || b == "" })
 	}
-	if !slices.Contains(s.probe, "") {
-		if s.complete[strings.Join(s.probe, "")] != nil {
-			return types.Bool(true), nil
-		}
-	} else {
+	hasNull := slices.Contains(s.probe, "")
+	if found := !hasNull && s.complete[strings.Join(s.probe, "")] != nil; found || twoValued {
+		return types.Bool(found), nil
+	}
+	if hasNull {
 		for _, row := range s.complete {
 			if mayEqual(row) {
 				return types.DNull, nil

@@ -15,6 +15,9 @@ import (
 // maxCachedResults bounds the number of cached results of a correlated subquery.
 const maxCachedResults = 10000
 
+// minTentativeRows is the number of outer rows from which a plan.Subquery.Tentative reads its query.
+const minTentativeRows = 4
+
 // outerUse is a column of an outer query that an inner plan uses.
 type outerUse struct {
 	id       plan.ColumnID
@@ -54,6 +57,10 @@ type subquery struct {
 	// rows takes the place of set for "= ANY" on several columns. It is nil otherwise.
 	rows  *rowSet
 	inSet bool // all values fitted in the set
+	// tentative is plan.Subquery.Tentative. asked counts the rows that have needed its value in the execution askedIn.
+	tentative bool
+	asked     int
+	askedIn   uint64
 
 	ready  bool // result or set has been computed, for an uncorrelated subquery
 	result types.Datum
@@ -75,6 +82,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		return &repeatedSubquery{first: first, left: left}, err
 	}
 	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders, memory: account{rt: b.rt}}
+	q.tentative = e.Tentative
 	var inner schema
 	var err error
 	outside, calls, stable := b.volatile, b.effects.calls, b.effects.stable
@@ -201,11 +209,8 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		q.leftRows = append(q.leftRows, v)
 	}
 	if (q.hashed || q.rows != nil) && !q.ready {
-		if !isRowError(q.failure) {
-			q.failure = q.fillSet()
-		}
-		if q.failure != nil {
-			return nil, q.failure
+		if err := q.prepareSet(r.n); err != nil {
+			return nil, err
 		}
 	}
 	if q.hashed && q.inSet {
@@ -223,8 +228,29 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &q.out, nil
 }
 
+// prepareSet fills the set for some more rows that need it, unless that has failed before.
+func (q *subquery) prepareSet(rows int) error {
+	if q.askedIn != q.rt.execution {
+		q.asked, q.askedIn = 0, q.rt.execution
+	}
+	q.asked += rows
+	if q.tentative && q.asked < minTentativeRows {
+		return nil
+	}
+	if !isRowError(q.failure) {
+		q.failure = q.fillSet()
+	}
+	if q.tentative && isRowError(q.failure) {
+		return nil
+	}
+	return q.failure
+}
+
 // forRow returns the subquery's value for a row, from the cache if it is there.
 func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
+	if q.tentative && !(q.ready && q.inSet) {
+		return types.DNull, nil
+	}
 	runsOnce := len(q.outer) == 0 || (q.volatile && !q.correlated)
 	plain := len(q.left) == 0 && runsOnce
 	if plain && q.ready {
@@ -248,7 +274,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 		if err := q.rt.env.Types.Interrupted(); err != nil {
 			return types.DNull, err
 		}
-		return q.rows.contains()
+		return q.rows.contains(q.tentative)
 	}
 	if d, ok := q.cache[string(q.key)]; ok && !q.volatile {
 		return d, nil

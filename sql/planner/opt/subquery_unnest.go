@@ -257,6 +257,9 @@ func (d *decorrelation) replace(s plan.Scalar, g guard) plan.Scalar {
 	if e, ok := s.(*plan.Subquery); ok {
 		return d.subquery(e, g)
 	}
+	if c, ok := s.(*plan.Coalesce); ok && isTentative(c.Arguments[0]) { // An earlier call has made it.
+		return s
+	}
 	i := -1
 	return plan.MapChildren(s, func(operand plan.Scalar) plan.Scalar {
 		i++
@@ -279,12 +282,15 @@ func (d *decorrelation) subquery(e *plan.Subquery, g guard) plan.Scalar {
 		return e
 	}
 	own := columnsWithin(e.Query)
-	if own.Intersects(o.joinedColumns) || (g.isConditional && !o.joinsDespite(e, g)) {
+	if own.Intersects(o.joinedColumns) {
 		return e
+	}
+	if g.isConditional && !o.joinsDespite(e, g) {
+		return o.hashExists(e)
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
 	if !ok || !o.Apply(plan.DecorrelateSubquery) {
-		return e
+		return o.hashExists(e)
 	}
 	if o.joined == nil {
 		o.joined = map[*plan.Subquery]plan.Scalar{}

@@ -268,8 +268,12 @@ type Subquery struct {
 	Spread bool
 	// Nested is true for a condition that was written within a larger expression, which has been simplified away.
 	Nested bool
-	Name   string // for One, the name of the result column
-	T      *types.T
+	// Tentative is true for an uncorrelated Any that is a shortcut for another expression. It is true if a hash table
+	// of the rows has a match, and otherwise false. It is NULL if that table is not worth building, does not fit in
+	// memory, or cannot be built because of the error of a row.
+	Tentative bool
+	Name      string // for One, the name of the result column
+	T         *types.T
 }
 
 // SubqueryKind is the way in which an expression uses the rows of a subquery.
