@@ -319,6 +319,7 @@ func (rt *runtime) endCall() {
 // outerValue is the value of an outer column. changedAt is runtime.outerVersion at the time when it was set.
 type outerValue struct {
 	value     types.Datum
+	failure   error // raised by each use of the value; see plan.Join.DefersErrors
 	changedAt uint64
 }
 
@@ -337,6 +338,14 @@ func (rt *runtime) outerValue(id plan.ColumnID) types.Datum {
 		return types.DNull
 	}
 	return rt.outer[id].value
+}
+
+// outerFailure returns the error that takes the place of an outer column's value, or nil.
+func (rt *runtime) outerFailure(id plan.ColumnID) error {
+	if int(id) >= len(rt.outer) {
+		return nil
+	}
+	return rt.outer[id].failure
 }
 
 // restoreOuter gives outer columns the values that they had earlier, which does not count as a change.

@@ -157,11 +157,16 @@ type outerColumn struct {
 	meter   vectorMeter
 }
 
-func (o *outerColumn) isSingle() bool              { return true }
-func (o *outerColumn) value() (types.Datum, error) { return o.rt.outerValue(o.id), nil }
+func (o *outerColumn) isSingle() bool { return true }
+func (o *outerColumn) value() (types.Datum, error) {
+	return o.rt.outerValue(o.id), o.rt.outerFailure(o.id)
+}
 
 func (o *outerColumn) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
 	if err := o.meter.charge(r); err != nil {
+		return nil, err
+	}
+	if err := o.rt.outerFailure(o.id); err != nil && r.n > 0 {
 		return nil, err
 	}
 	if o.version != o.rt.outerVersion {

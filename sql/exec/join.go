@@ -43,6 +43,9 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	}
 	if n.BindsValues() {
 		j := &valuesJoin{rt: b.rt, left: left, right: right, outer: outer, values: newVectors(leftSchema.types())}
+		if p, ok := b.stats[n.Left].op.(*project); ok && n.DefersErrors {
+			j.items = p.items
+		}
 		return j, slices.Concat(leftSchema, rightSchema), nil
 	}
 	p, out, err := b.joinOutput(n.Kind, leftSchema, rightSchema, n.On)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -13,6 +14,7 @@ type valuesJoin struct {
 	rt          *runtime
 	left, right Operator
 	outer       []outerUse
+	items       []scalar      // those of the left input if the join defers their errors, or nil
 	row         *vector.Batch // nil until the right input has been opened
 	values      []*vector.Vector
 	out         vector.Batch
@@ -23,13 +25,48 @@ func (j *valuesJoin) Open(ctx context.Context) error {
 	return j.left.Open(ctx)
 }
 
-func (j *valuesJoin) Next(ctx context.Context) (_ *vector.Batch, err error) {
-	if j.row == nil {
-		if j.row, err = j.left.Next(ctx); err != nil || j.row == nil {
-			return nil, err
+// bind reads the left row, and makes its values those of the outer columns.
+func (j *valuesJoin) bind(ctx context.Context) (err error) {
+	j.row, err = j.left.Next(ctx)
+	if err != nil && j.items != nil && isRowError(err) {
+		return j.bindEach()
+	}
+	if err != nil || j.row == nil {
+		return err
+	}
+	for _, u := range j.outer {
+		j.rt.setOuter(u.id, j.row.Columns[u.position].Datum(j.row.Row(0)))
+	}
+	return nil
+}
+
+// bindEach is bind for a left input that has failed. Each outer column gets its own value or its own error.
+func (j *valuesJoin) bindEach() error {
+	for _, u := range j.outer {
+		d, err := evalOne(j.items[u.position])
+		if err != nil {
+			if !isRowError(err) {
+				return err
+			}
+			d = types.DNull
 		}
-		for _, u := range j.outer {
-			j.rt.setOuter(u.id, j.row.Columns[u.position].Datum(j.row.Row(0)))
+		j.rt.setOuter(u.id, d)
+		j.rt.outer[u.id].failure = err
+	}
+	j.row = &vector.Batch{Length: 1}
+	for _, v := range j.values {
+		null := &vector.Vector{}
+		null.Prepare(v.Type, 1)
+		null.SetNull(0)
+		j.row.Columns = append(j.row.Columns, null)
+	}
+	return nil
+}
+
+func (j *valuesJoin) Next(ctx context.Context) (*vector.Batch, error) {
+	if j.row == nil {
+		if err := j.bind(ctx); err != nil || j.row == nil {
+			return nil, err
 		}
 		if err := j.right.Open(ctx); err != nil {
 			return nil, err

@@ -178,6 +178,9 @@ func (s *scan) Open(ctx context.Context) error {
 	}
 	var err error
 	if s.ranges, err = s.appendSpans(s.ranges[:0]); err != nil {
+		if isRowError(err) { // It is raised only if a row is needed, which an empty input of a join can prevent.
+			s.failure, s.begun, s.ranges, err = err, true, s.ranges[:0], nil
+		}
 		return err
 	}
 	first := s.node.LimitHint

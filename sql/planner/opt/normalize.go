@@ -138,7 +138,9 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 		}
 	}
 	values := &plan.Project{Input: plan.EmptyRow(), Items: bounds}
-	return &plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: values, Right: n, Lateral: true}
+	return &plan.Join{
+		Kind: plan.Inner, Method: plan.NestedLoop, Left: values, Right: n, Lateral: true, DefersErrors: true,
+	}
 }
 
 func (o *optimizer) normalizeProject(x *plan.Project) plan.Node {
@@ -154,6 +156,9 @@ func (o *optimizer) normalizeProject(x *plan.Project) plan.Node {
 }
 
 func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
+	if x.DefersErrors && hasConditionalBound(x) { // It is normalized already. As a plain join, it would fail at once.
+		return x
+	}
 	if regrouped, ok := regroupLateral(x); ok && o.Apply(plan.RegroupLateral) {
 		return o.normalizeJoin(regrouped)
 	}

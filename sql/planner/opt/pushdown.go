@@ -434,7 +434,7 @@ func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right pl
 	return plan.WithFilter(
 		&plan.Join{
 			Kind: plan.Inner, Method: plan.NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
-			Lateral: true,
+			Lateral: true, DefersErrors: x.DefersErrors,
 		},
 		rest,
 	)

@@ -10,7 +10,8 @@ import (
 
 // hoistBounds lets an index search depend on an uncorrelated subquery, as in at > (SELECT max(at) FROM log). Like an
 // InitPlan in PostgreSQL, the operand is evaluated first. It becomes an item of the left input of a lateral join, and
-// the condition refers to that column instead. See plan.Join.BindsValues.
+// the condition refers to that column instead. See plan.Join.BindsValues. An error of the operand is raised only where
+// that column is used, so an OR or an empty table still prevents it.
 //
 // hoistBounds returns the rewritten condition, and appends the operands to items.
 func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Item) (plan.Scalar, []plan.Item) {
@@ -66,6 +67,15 @@ func (o *optimizer) hoistRow(let *plan.Let, items []plan.Item) (plan.Scalar, []p
 	}
 	item := plan.Item{ID: o.NewColumn("bound", let.Value.Type()), Value: let.Value}
 	return plan.Substitute(let.Body, map[plan.ColumnID]plan.Scalar{let.ID: o.Variable(item.ID)}), append(items, item)
+}
+
+// hasConditionalBound reports whether the join that computes some bounds has one that an OR may keep from being used.
+func hasConditionalBound(j *plan.Join) bool {
+	bounds := plan.ColumnSetOf(j.Left.Output()...)
+	return plan.AnyNodeScalar(j.Right, func(c plan.Scalar) bool {
+		_, isOr := c.(*plan.Or)
+		return isOr && plan.ColumnsOf(c).Intersects(bounds)
+	})
 }
 
 // searchedOperand returns the operand of a condition for which an index may be searched once the other operands have

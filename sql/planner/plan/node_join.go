@@ -53,6 +53,9 @@ type Join struct {
 	On []Scalar
 	// Lateral is true if the right input refers to columns of the left input.
 	Lateral bool
+	// DefersErrors is set for a join that BindsValues if only its right input uses them. The error of a value is then
+	// raised where that value is used.
+	DefersErrors bool
 	// SingleRight is set for a nested loop whose right input has at most one row, which it reads first.
 	SingleRight bool
 }
