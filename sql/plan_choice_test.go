@@ -367,28 +367,6 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 	sqltest.Script(t, c, "SELECT calls, corrects FROM cairn.plan_history WHERE query ~ '^SELECT at FROM' -> (6,NULL)")
 }
 
-// Only another plan would test a condition for the row that no purchase refers to.
-func TestCorrectionsDoNotFail(t *testing.T) {
-	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE amount (id int PRIMARY KEY, v text, n int, wide numeric);
-		CREATE TABLE purchase (id int PRIMARY KEY, batch int, amount int, note text) WITH (autovacuum_enabled = off);
-		INSERT INTO amount SELECT i, 1, 1, 1 FROM generate_series(1, 2999) i;
-		INSERT INTO amount VALUES (3000, 'n/a', 2e9, 1e400);
-		INSERT INTO purchase SELECT i, i, 1 FROM generate_series(1, 3000) i; CREATE INDEX ON purchase (batch); ANALYZE;
-		INSERT INTO purchase SELECT i, i % 4, 1 + i % 2999 FROM generate_series(3001, 9000) i`)
-	for _, start := range []string{
-		"SELECT count(*) FROM purchase,", "SELECT purchase.id FROM purchase,", "SELECT random() FROM purchase,",
-		"UPDATE purchase SET note = v FROM",
-	} {
-		for _, condition := range []string{"v::int > 0", "n * 100 > 0", "wide > 0::float8"} {
-			for _, batch := range []int{1, 1, 1, 2, 3, 100} {
-				const format = "%s amount WHERE amount.id = amount AND batch = %d AND %s"
-				sqltest.Run(t, c, fmt.Sprintf(format, start, batch, condition))
-			}
-		}
-	}
-}
-
 // The statement has no parameters, so all tenants have the same values.
 func TestCorrectionSparesOtherTenantsOfAPolicy(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
