@@ -229,7 +229,7 @@ func TestSubqueriesInBranches(t *testing.T) {
 	if !strings.Contains(shown, "SubPlan") {
 		t.Errorf("a subquery with an inequality has become a join because of a guess:\n%s", shown)
 	}
-	sqltest.Run(t, c, `SELECT CASE WHEN k < 0 THEN
+	sqltest.Rows(t, c, `SELECT CASE WHEN k < 0 THEN
 		(SELECT count(*) FROM t b WHERE b.w = a.k AND b.k * 2000000000 > 0) END FROM t a`)
 	// The estimate of the second condition is wrong, because no row satisfies it.
 	for _, first := range []string{"k < 0", "k + 0 <> k"} {

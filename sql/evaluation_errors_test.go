@@ -22,7 +22,7 @@ var failing = []string{
 // startAmounts makes the table amount, and purchases that refer to all but its last row. Their statistics are outdated.
 func startAmounts(t *testing.T) *pgx.Conn {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+	sqltest.Rows(t, c, `CREATE DOMAIN positive AS int CHECK (VALUE > 0);
 		CREATE TABLE amount (id int PRIMARY KEY, k int, v text, n int, wide numeric, big bigint, f float8, list text[],
 			j json, jb jsonb, day date);
 		CREATE TABLE purchase (id int PRIMARY KEY, batch int, amount int, note text) WITH (autovacuum_enabled = off);
@@ -38,7 +38,7 @@ func startAmounts(t *testing.T) *pgx.Conn {
 // Only another plan would test a condition for the row that no purchase refers to.
 func TestCorrectionsDoNotFail(t *testing.T) {
 	c := startAmounts(t)
-	sqltest.Run(t, c, "SET statement_timeout = '1min'")
+	sqltest.Rows(t, c, "SET statement_timeout = '1min'")
 	conditions := []string{"1 IN (SELECT generate_series(big, 1, -1))"} // It would not end.
 	for _, e := range failing {
 		conditions = append(conditions, "("+e+") IS NOT NULL")
@@ -50,7 +50,7 @@ func TestCorrectionsDoNotFail(t *testing.T) {
 		for _, condition := range conditions {
 			for _, batch := range []int{1, 1, 1, 2, 3, 100} {
 				const format = "%s amount WHERE amount.id = amount AND batch = %d AND %s"
-				sqltest.Run(t, c, fmt.Sprintf(format, start, batch, condition))
+				sqltest.Rows(t, c, fmt.Sprintf(format, start, batch, condition))
 			}
 		}
 	}
@@ -59,18 +59,18 @@ func TestCorrectionsDoNotFail(t *testing.T) {
 // An abandoned plan would have checked some values twice.
 func TestCorrectionsDoNotRepeatDomainChecks(t *testing.T) {
 	c := startAmounts(t)
-	sqltest.Run(t, c, "CREATE SEQUENCE s; CREATE DOMAIN counted AS int CHECK (nextval('s') > 0)")
+	sqltest.Rows(t, c, "CREATE SEQUENCE s; CREATE DOMAIN counted AS int CHECK (nextval('s') > 0)")
 	for range 5 {
 		sqltest.Script(t, c, "SELECT setval('s', 1) -> (1)")
-		sqltest.Run(t, c, `SELECT count(*) FROM purchase p, amount a
-			WHERE a.id = amount AND batch = 1 AND p.id::counted > 0 AND v::int > 0`)
+		sqltest.Rows(t, c, `SELECT count(*) FROM purchase p, amount a
+			WHERE a.id = amount AND batch = 1 AND a.id::counted > 0 AND v::int > 0`)
 		sqltest.Script(t, c, "SELECT currval('s') -> (1502)")
 	}
 }
 
 func TestBranchesKeepSubqueriesFromFailing(t *testing.T) {
 	c := startAmounts(t)
-	sqltest.Run(t, c, `CREATE TABLE wanted AS SELECT i id, i < 3000 ok FROM generate_series(2991, 3000) i;
+	sqltest.Rows(t, c, `CREATE TABLE wanted AS SELECT i id, i < 3000 ok FROM generate_series(2991, 3000) i;
 		ANALYZE wanted; INSERT INTO amount (id, k, f) VALUES (3001, 3000, 1e308)`)
 	subqueries := []string{"(SELECT sum(f) FROM amount WHERE k = w.id) > 0"}
 	for _, e := range failing {
@@ -97,7 +97,7 @@ func TestBranchesKeepSubqueriesFromFailing(t *testing.T) {
 
 func TestExistsThatMayFailIsHashed(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE a AS SELECT i id, nullif(i, 5) k, i::text s FROM generate_series(1, 300) i;
+	sqltest.Rows(t, c, `CREATE TABLE a AS SELECT i id, nullif(i, 5) k, i::text s FROM generate_series(1, 300) i;
 		CREATE TABLE b AS SELECT nullif(2 * i, 8)::int8 k, (2 * i)::text s FROM generate_series(1, 300) i;
 		CREATE INDEX ON a (id); ANALYZE`)
 	for _, correlation := range []string{"b.k = a.k", "a.k + 0 = b.k + 0", "b.k = a.k AND a.s = b.s"} {
@@ -114,7 +114,7 @@ func TestExistsThatMayFailIsHashed(t *testing.T) {
 
 func TestBoundsFailOnlyWhereTheyAreUsed(t *testing.T) {
 	c := startAmounts(t)
-	sqltest.Run(t, c, "CREATE TABLE nothing (id int)")
+	sqltest.Rows(t, c, "CREATE TABLE nothing (id int)")
 	const bound = "(SELECT id FROM amount WHERE id = $1::int)"
 	for i, one := range []struct{ clauses, want string }{
 		{"WHERE $1 = 'all' OR id = " + bound, "(3000)"},
@@ -126,10 +126,10 @@ func TestBoundsFailOnlyWhereTheyAreUsed(t *testing.T) {
 		{"WHERE id > " + bound, "22P02"},
 		{"WHERE k < 3000 OR id = " + bound, "22P02"},
 	} {
-		sqltest.Run(t, c, fmt.Sprintf("PREPARE p%d (text) AS SELECT count(*) FROM amount %s", i, one.clauses))
+		sqltest.Rows(t, c, fmt.Sprintf("PREPARE p%d (text) AS SELECT count(*) FROM amount %s", i, one.clauses))
 		for range 2 {
 			sqltest.Script(t, c, fmt.Sprintf("EXECUTE p%d ('all') -> %s", i, one.want))
-			sqltest.Run(t, c, fmt.Sprintf("EXECUTE p%d ('7')", i))
+			sqltest.Rows(t, c, fmt.Sprintf("EXECUTE p%d ('7')", i))
 		}
 	}
 }
@@ -137,7 +137,7 @@ func TestBoundsFailOnlyWhereTheyAreUsed(t *testing.T) {
 // The matches lie at the far end of the index, and the scan of the table meets a later one first.
 func TestFallbackOfALimitDoesNotFail(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE g (id int PRIMARY KEY, at int, k int);
+	sqltest.Rows(t, c, `CREATE TABLE g (id int PRIMARY KEY, at int, k int);
 		INSERT INTO g SELECT i, i * 7919 % 20000, (i * 7919 % 20000 >= 18000)::int FROM generate_series(1, 20000) i;
 		CREATE INDEX ON g (at); ANALYZE g; SET debug_parallel_query = on`)
 	sqltest.Script(t, c, `
