@@ -63,6 +63,7 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 		d.Close()
 		return nil, err
 	}
+	kept.Scope.SetLoginRole(catalog.ID(o.Role))
 	d.useBudgetOf(catalog.ID(o.Role))
 	kept.Settings.Initial = scope.WithChanges(s.defaults, o.Initial)
 	kept.Settings.Init(kept.Settings.Initial)

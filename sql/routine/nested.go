@@ -325,6 +325,9 @@ func (n *nestedStatement) runPlanned(
 		return result, err
 	}
 	defer p.putRun(e)
+	if err := rn.Portals.BeforeRun(e.chosen, e.env.Parameters); err != nil {
+		return result, err
+	}
 	rn.Env.Fill(&e.env)
 	e.env.View = view
 	rn.Planner.ReportPlan(e.chosen.Plan)

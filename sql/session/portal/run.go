@@ -46,12 +46,18 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 	return ps.runExecutable(ctx, p)
 }
 
+// BeforeRun must be called before a plan of the client or of a routine starts. It returns the error of Route.
+func (ps *Set) BeforeRun(c *planning.Cached, values []types.Datum) error {
+	if ps.Route == nil || len(c.Tables) == 0 {
+		return nil
+	}
+	return ps.Route(c, values)
+}
+
 // runExecutable starts p.executable as a statement of the transaction.
 func (ps *Set) runExecutable(ctx context.Context, p *Portal) error {
-	if ps.Route != nil && len(p.chosen.Tables) > 0 {
-		if err := ps.Route(p.chosen, p.Parameters); err != nil {
-			return err
-		}
+	if err := ps.BeforeRun(p.chosen, p.Parameters); err != nil {
+		return err
 	}
 	p.env.OfClient, p.env.OwesBarrier = p.OfClient && p.cursor == nil && !ps.Tx.InRoutine(), false
 	if !ps.Tx.InRoutine() {

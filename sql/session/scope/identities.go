@@ -25,6 +25,9 @@ func (i *identities) set(name string, id catalog.ID) {
 	i.ids[name], i.epoch = id, 0
 }
 
+// SetLoginRole tells a delegate the result of LoginRole at its gateway.
+func (sc *Scope) SetLoginRole(id catalog.ID) { sc.identities.set(sc.Request.User, id) }
+
 // LoginRole returns the ID of the role that has logged in.
 func (sc *Scope) LoginRole() catalog.ID { return sc.identities.ids[sc.Request.User] }
 
