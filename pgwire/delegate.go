@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -39,17 +38,20 @@ type delegate struct {
 	// woken ends a Read.
 	woken chan struct{}
 
-	calling   sync.Mutex // is held during a call
+	// calling has an element during a call.
+	calling   chan struct{}
 	responses chan *forward.Result
-
-	mu sync.Mutex // guards changes, and is held while they are sent
-	// changes go with the next frame.
-	changes []forward.State
+	// changes holds those for the next frame, unless a frame is being sent.
+	changes chan []forward.State
 }
 
 // ServeLink serves a connection from the gateway of another node, until it is closed. Attach must have been called.
 func (s *Server) ServeLink(conn net.Conn) {
-	d := &delegate{Conn: conn, server: s, woken: make(chan struct{}, 1), responses: make(chan *forward.Result, 1)}
+	d := &delegate{
+		Conn: conn, server: s, woken: make(chan struct{}, 1), calling: make(chan struct{}, 1),
+		responses: make(chan *forward.Result, 1), changes: make(chan []forward.State, 1),
+	}
+	d.changes <- nil
 	d.link = s.layer.NewLink(conn, d.intercept)
 	defer d.link.Close()
 	s.mu.Lock()
@@ -219,18 +221,14 @@ func (d *delegate) serveMessages(bind []byte) *pgerror.Error {
 // stage adds the changes of the session to the next frame.
 func (d *delegate) stage(isLast bool) {
 	changes := d.session.Load().Changes(isLast)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.changes = append(d.changes, changes)
+	d.changes <- append(<-d.changes, changes)
 }
 
 func (d *delegate) send(f *forward.Frame) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	f.Changes = d.changes
+	f.Changes = <-d.changes
 	err := d.link.Send(f)
-	clear(d.changes)
-	d.changes = d.changes[:0]
+	clear(f.Changes)
+	d.changes <- f.Changes[:0]
 	return err
 }
 
@@ -306,8 +304,8 @@ func (d *delegate) SetReadDeadline(t time.Time) error {
 
 // call implements forward.Gateway.
 func (d *delegate) call(ctx context.Context, c *forward.Call) (*forward.Result, error) {
-	d.calling.Lock()
-	defer d.calling.Unlock()
+	d.calling <- struct{}{}
+	defer func() { <-d.calling }()
 	if d.session.Load() == nil || d.link.Send(&forward.Frame{Kind: forward.Request, Call: c}) != nil {
 		return nil, errGatewayLost
 	}

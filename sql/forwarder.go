@@ -142,11 +142,8 @@ func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID
 	if node == 0 || node == s.server.config.Node || !f.pool.Accepts(node) {
 		return 0
 	}
-	now := s.activity.Now()
-	if now-s.types.StatementTime > maxWithdrawnTime.Microseconds() {
-		return 0
-	}
-	if now-c.Scattered.Load() < scatteredPause.Microseconds() {
+	now, until := s.activity.Now(), c.ScatteredUntil.Load()
+	if now-s.types.StatementTime > maxWithdrawnTime.Microseconds() || (until != 0 && now < until) {
 		return 0
 	}
 	return node
@@ -386,7 +383,7 @@ func (f *Forwarder) end(e *forward.End) {
 	case e.Misplaced != nil:
 		f.pool.Cluster.ForgetLeaseholder(e.Misplaced)
 	case e.Scattered:
-		f.offer.plan.Scattered.Store(s.activity.Now())
+		f.offer.plan.ScatteredUntil.Store(s.activity.Now() + scatteredPause.Microseconds())
 	case e.Overloaded && !s.server.config.Admission.IsOverloaded():
 		f.pool.Pause(node, overloadPause)
 	}

@@ -10,6 +10,15 @@ import (
 	"github.com/cairndb/cairn/sql/session/forward"
 )
 
+// Forwarded returns the number of transactions that other nodes have run for this one's clients, and the number of
+// those that were lost with their link.
+func (n *Node) Forwarded() (forwarded, lost int64) {
+	if !n.ready.Load() {
+		return 0, 0
+	}
+	return n.sql.Forwarded()
+}
+
 // forwarding implements forward.Cluster.
 type forwarding struct{ node *Node }
 

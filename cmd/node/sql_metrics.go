@@ -141,18 +141,10 @@ func (n *Node) registerSessionMetrics(gauge, counter func(name, help string, val
 		})
 	n.registerExchangeMetrics(counter)
 	n.registerTTLMetrics(counter)
-	forwarded := func(name, help string, pick func(forwarded, lost int64) int64) {
-		counter(name, help, func() float64 {
-			if !n.ready.Load() {
-				return 0
-			}
-			return float64(pick(n.sql.Forwarded()))
-		})
-	}
-	forwarded("cairn_sql_forwarded_transactions_total", "Transactions of this node's clients that another node has run.",
-		func(forwarded, _ int64) int64 { return forwarded })
-	forwarded("cairn_sql_forwarded_transactions_lost_total", "Forwarded transactions whose node could not be reached.",
-		func(_, lost int64) int64 { return lost })
+	counter("cairn_sql_forwarded_transactions_total", "Transactions of this node's clients that another node has run.",
+		func() float64 { forwarded, _ := n.Forwarded(); return float64(forwarded) })
+	counter("cairn_sql_lost_transactions_total", "Forwarded transactions that failed because their node was lost.",
+		func() float64 { _, lost := n.Forwarded(); return float64(lost) })
 	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0

@@ -9,7 +9,6 @@ import (
 	"io"
 	"math"
 	"net"
-	"sync"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -37,15 +36,16 @@ type Link struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	mu  sync.Mutex // guards out, and is held while writing
-	out []byte
+	// out holds the buffer for the next frame, unless a frame is being written.
+	out chan []byte
 }
 
 // NewLink returns a link that the caller must close. Its goroutine calls intercept for each frame as soon as that
 // arrives, and delivers the frame unless the result is true.
 func NewLink(conn net.Conn, clock *hlc.Clock, intercept func(*Frame) bool) *Link {
 	frames := make(chan *Frame, queuedFrames)
-	l := &Link{Frames: frames, conn: conn, clock: clock}
+	l := &Link{Frames: frames, conn: conn, clock: clock, out: make(chan []byte, 1)}
+	l.out <- nil
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	go func() {
 		defer close(frames)
@@ -86,12 +86,12 @@ func (l *Link) read(in *bufio.Reader) (*Frame, error) {
 
 // Send writes a frame. An error breaks the link, and means that the other side has not received the frame.
 func (l *Link) Send(f *Frame) (err error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	kept := <-l.out
+	defer func() { l.out <- kept }()
 	f.Now = l.clock.Now()
-	out := f.Append(append(l.out[:0], make([]byte, headerBytes)...))
+	out := f.Append(append(kept[:0], make([]byte, headerBytes)...))
 	if cap(out) <= bufferBytes {
-		l.out = out
+		kept = out
 	}
 	binary.BigEndian.PutUint32(out, uint32(len(out)-headerBytes))
 	switch {

@@ -69,8 +69,8 @@ type Cached struct {
 	// last search for it.
 	corrector      atomic.Pointer[corrector]
 	correctorsSeen atomic.Uint64
-	// Scattered is the timestamptz at which a transaction that began with the plan last used the data of several nodes.
-	Scattered atomic.Int64
+	// ScatteredUntil is 0, or the timestamptz until which the transactions that begin with the plan are not forwarded.
+	ScatteredUntil atomic.Int64
 	// queryID identifies the statement, once a search for the corrector has needed that.
 	queryID atomic.Int64
 	// goodRuns counts the executions that went as estimated. suspected is set once another has asked for statistics.

@@ -1,0 +1,349 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+// forwardingCluster has three nodes. The first has all leases, and the clients of the second are forwarded to it.
+type forwardingCluster struct {
+	*cluster.Cluster
+	t               *testing.T
+	holder, gateway *cluster.Machine
+	// observer is a session on the third node.
+	observer placementSession
+}
+
+func withForwarding(t *testing.T, fn func(*testing.T, forwardingCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1, Configure: func(_ int, c *node.Config) {
+			c.FixedLeases = true
+		}})
+		c.Await("all replicas have caught up", c.IsCaughtUp)
+		setRoundTrip(c, 10*time.Millisecond)
+		connectTo(t, c, 0).rows(`CREATE TABLE t (k int PRIMARY KEY, v int); CREATE SEQUENCE s; CREATE ROLE other;
+			INSERT INTO t SELECT g, 0 FROM generate_series(1, 100) g; GRANT ALL ON t TO other;
+			CREATE TYPE mood AS ENUM ('good')`)
+		f := forwardingCluster{c, t, c.Machines()[0], c.Machines()[1], connectTo(t, c, 2)}
+		f.observer.rows("SET forward_transactions = off")
+		fn(t, f)
+	})
+}
+
+// begin returns a new session whose block has been forwarded, and has locked the row with the given key.
+func (c forwardingCluster) begin(key int) placementSession {
+	c.t.Helper()
+	s := connectTo(c.t, c.Cluster, 1)
+	c.forward(s, fmt.Sprint("BEGIN; UPDATE t SET v = v + 1 WHERE k = ", key))
+	return s
+}
+
+// forward runs a query string, which must be forwarded, and returns its rows.
+func (c forwardingCluster) forward(s placementSession, text string) string {
+	c.t.Helper()
+	s.rows("SELECT v FROM t WHERE k = 1") // The gateway learns where the table is.
+	before, _ := c.gateway.Node().Forwarded()
+	rows := s.rows(text)
+	if after, _ := c.gateway.Node().Forwarded(); after != before+1 {
+		c.t.Fatalf("%s has not been forwarded", text)
+	}
+	return rows
+}
+
+// outcome returns the SQLSTATE or the last tag of a query string, and the status of the transaction.
+func (s placementSession) outcome(text string) string {
+	return sqltest.Run(s.t, s.conn, text) + " " + string(s.conn.PgConn().TxStatus())
+}
+
+// start sends a query string, and returns a function that waits for its SQLSTATE and the status of the transaction.
+func (s placementSession) start(text string) (wait func() string) {
+	done := make(chan error, 1)
+	go func() { done <- s.conn.PgConn().Exec(context.Background(), text).Close() }()
+	return func() string { return codeOf(<-done) + " " + string(s.conn.PgConn().TxStatus()) }
+}
+
+func codeOf(err error) string {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	}
+	return fmt.Sprint(err)
+}
+
+// sessionStates has a row for each kind of state that a session keeps, with a query that shows it.
+var sessionStates = []struct{ create, show, want string }{
+	{"SET timezone = 'Asia/Tokyo'", "SHOW timezone", "Asia/Tokyo"},
+	{"SET LOCAL app.tenant = 7", "SELECT current_setting('app.tenant') = ''", "t"},
+	{"SET ROLE other", "SELECT current_user", "other"},
+	{"PREPARE p (mood) AS SELECT $1, '2020-01-01'::date", "EXECUTE p ('good')", "good,2020-01-01"},
+	{"SELECT nextval('s')", "SELECT currval('s'), lastval()", "1,1"},
+	{"SELECT setseed(0.5), random()", "SELECT (random() * 1e6)::int", "825301"},
+	{"SELECT pg_advisory_lock(1), pg_advisory_xact_lock(1), pg_advisory_xact_lock(2)",
+		"SELECT objid FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()", "1"},
+	{"LISTEN news", "SELECT pg_listening_channels()", "news"},
+	{"CREATE TEMP TABLE own AS SELECT 5", "TABLE own", "5"},
+}
+
+func TestSessionSurvivesItsDelegate(t *testing.T) {
+	for name, lose := range map[string]func(forwardingCluster){
+		"kill":  func(c forwardingCluster) { c.holder.Kill() },
+		"drain": func(c forwardingCluster) { c.holder.Terminate() },
+		"partition": func(c forwardingCluster) {
+			for _, m := range c.Machines()[1:] {
+				c.Network.Cut(c.holder.Name, m.Name)
+				c.Network.Cut(m.Name, c.holder.Name)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withForwarding(t, func(t *testing.T, c forwardingCluster) {
+				var sessions []placementSession
+				for i, state := range sessionStates {
+					s := c.begin(i + 1)
+					// The delegate also runs the next transaction, which is lost.
+					s.rows(state.create + "; COMMIT; BEGIN; SET work_mem = '7MB'; SAVEPOINT a")
+					sessions = append(sessions, s)
+				}
+				lose(c)
+				for i, s := range sessions {
+					expect(t, "a statement", s.outcome("UPDATE t SET v = 9"), "40001 E")
+					expect(t, "ROLLBACK TO", s.outcome("ROLLBACK TO a"), "40001 E")
+					expect(t, "ROLLBACK", s.outcome("ROLLBACK"), "ROLLBACK I")
+					expect(t, sessionStates[i].create, s.rows(sessionStates[i].show), sessionStates[i].want)
+					expect(t, "work_mem", s.rows("SHOW work_mem"), "4MB")
+				}
+				time.Sleep(time.Minute) // The claims of the lost node expire.
+				expect(t, "the temporary table", sessions[len(sessions)-1].rows("TABLE own"), "5")
+				expect(t, "the locks", c.observer.rows("SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(2)"), "f,t")
+				expect(t, "the commits", c.observer.rows("SELECT sum(v) FROM t"), fmt.Sprint(len(sessions)))
+				c.observer.rows("NOTIFY news")
+				_, err := sessions[len(sessions)-2].conn.WaitForNotification(t.Context())
+				expect(t, "the notification", codeOf(err), "<nil>")
+			})
+		})
+	}
+}
+
+func TestDelegateHasTheStateOfItsSession(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		for _, state := range sessionStates[:6] { // The others keep the session at its gateway.
+			s := connectTo(t, c.Cluster, 1)
+			s.rows("BEGIN; " + state.create + "; COMMIT")
+			expect(t, state.create, c.forward(s, "UPDATE t SET v = 1 WHERE k = 1; "+state.show), state.want)
+		}
+		s := connectTo(t, c.Cluster, 1)
+		s.rows("BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY")
+		shown := `SELECT now(), pg_backend_pid(), inet_client_port(), current_setting('transaction_isolation'),
+			current_setting('transaction_read_only'), current_setting('app.user')`
+		s.rows("SELECT set_config('app.user', 'ann', true)")
+		before, _ := c.gateway.Node().Forwarded()
+		expect(t, "the transaction", s.rows(shown), s.rows(shown+" FROM t WHERE k = 1"))
+		after, _ := c.gateway.Node().Forwarded()
+		expect(t, "the forwarded transactions", fmt.Sprint(after-before), "1")
+	})
+}
+
+// The link breaks after the delegate has run a request, but before its response has arrived.
+func TestLostResponses(t *testing.T) {
+	const update = "UPDATE t SET v = v + 1 WHERE k = #"
+	cases := []struct {
+		inBlock    bool
+		text, want string
+		// commits is the number of updates that have taken effect.
+		commits int
+	}{
+		{false, update, "40003 I", 1},
+		{false, "BEGIN; " + update, "40001 E", 0},
+		{false, "BEGIN; " + update + "; COMMIT", "40003 I", 1},
+		{false, "SELECT FROM t a JOIN t b ON b.k = a.v WHERE a.k = #", "<nil> I", 0},
+		{true, update, "40001 E", 0},
+		{true, "SELECT '; COMMIT'", "40001 E", 0},
+		{true, "/* ; */ END", "40003 I", 1},
+		{true, "COMMIT AND CHAIN", "40003 E", 1},
+		{true, "COMMIT; BEGIN", "40003 E", 1},
+		{true, "ROLLBACK", "<nil> I", 0},
+		{true, "ROLLBACK; " + update, "40003 I", 1},
+	}
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		var sessions []placementSession
+		for i, one := range cases {
+			sessions = append(sessions, c.begin(i+1))
+			if !one.inBlock {
+				sessions[i].rows("ROLLBACK")
+			}
+		}
+		c.Network.SetQuality(c.holder.Name, c.gateway.Name, network.Quality{Latency: 300 * time.Millisecond})
+		var waits []func() string
+		for i, one := range cases {
+			waits = append(waits, sessions[i].start(strings.ReplaceAll(one.text, "#", fmt.Sprint(i+1))))
+		}
+		time.Sleep(200 * time.Millisecond)
+		c.Network.Cut(c.holder.Name, c.gateway.Name)
+		c.holder.Kill()
+		for i, one := range cases {
+			expect(t, one.text, waits[i](), one.want)
+			expect(t, one.text, c.observer.rows(fmt.Sprint("SELECT v FROM t WHERE k = ", i+1)), fmt.Sprint(one.commits))
+		}
+	})
+}
+
+// A pipeline that has lost its block must not run its later statements outside one.
+func TestLostPipeline(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		if _, err := s.conn.PgConn().Prepare(t.Context(), "later", "UPDATE t SET v = 5 WHERE k = 2", nil); err != nil {
+			t.Fatal(err)
+		}
+		c.holder.Kill()
+		p := s.conn.PgConn().StartPipeline(t.Context())
+		for range 2 {
+			p.SendQueryPrepared("later", nil, nil, nil)
+			p.SendPipelineSync()
+		}
+		expect(t, "the flush", codeOf(p.Flush()), "<nil>")
+		var codes []string
+		for range 4 {
+			if _, err := p.GetResults(); err != nil {
+				codes = append(codes, codeOf(err))
+			}
+		}
+		expect(t, "the errors", fmt.Sprint(codes, p.Close()), "[40001 25P02] <nil>")
+		expect(t, "COMMIT", s.outcome("COMMIT"), "ROLLBACK I")
+		expect(t, "the statement", codeOf(s.conn.PgConn().ExecPrepared(t.Context(), "later", nil, nil, nil).Read().Err), "<nil>")
+		expect(t, "the rows", s.rows("SELECT sum(v) FROM t"), "5")
+	})
+}
+
+func TestForwardedSessionsAreVisible(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		holding, waiting := c.begin(1), c.begin(2)
+		holding.rows("SELECT pg_advisory_xact_lock(1)")
+		pid := waiting.conn.PgConn().PID()
+		activity := fmt.Sprintf("SELECT state, query, pg_blocking_pids(pid) FROM pg_stat_activity WHERE pid = %d", pid)
+		for _, blocked := range []string{"DELETE FROM t WHERE k = 1", "SELECT pg_advisory_lock(1)"} {
+			for interruption, interrupt := range map[string]func(){
+				"cancel":  func() { _ = waiting.conn.PgConn().CancelRequest(t.Context()) },
+				"signal":  func() { c.observer.rows(fmt.Sprintf("SELECT pg_cancel_backend(%d)", pid)) },
+				"timeout": func() { time.Sleep(5 * time.Second) },
+			} {
+				waiting.rows("SAVEPOINT a; SET LOCAL statement_timeout = '5s'")
+				wait, began := waiting.start(blocked), time.Now()
+				time.Sleep(time.Second)
+				want := fmt.Sprintf("active,%s,{%d}", blocked, holding.conn.PgConn().PID())
+				expect(t, "the activity", c.observer.rows(activity), want)
+				interrupt()
+				expect(t, interruption, fmt.Sprint(wait(), time.Since(began) < 5*time.Second),
+					fmt.Sprint("57014 E", interruption != "timeout"))
+				waiting.rows("ROLLBACK TO a")
+			}
+		}
+		expect(t, "the idle session", c.observer.rows(activity), "idle in transaction,ROLLBACK TO a,{}")
+		waiting.rows("COMMIT")
+		expect(t, "the returned session", c.observer.rows(activity), "idle,COMMIT,{}")
+
+		snapshot := holding.rows("SELECT pg_export_snapshot()")
+		c.observer.rows("BEGIN; SET TRANSACTION SNAPSHOT '" + snapshot + "'; COMMIT")
+		c.observer.rows(fmt.Sprintf("SELECT pg_terminate_backend(%d, 5000)", holding.conn.PgConn().PID()))
+		const unlocked = "SELECT v, pg_try_advisory_xact_lock(1) FROM t WHERE k = 1 FOR UPDATE NOWAIT"
+		expect(t, "the locks of a terminated session", c.observer.rows(unlocked), "0,t")
+	})
+}
+
+func TestDeadlockThroughTheGateway(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		a, b := c.begin(1), c.begin(2)
+		b.rows("SELECT pg_advisory_xact_lock(1)")
+		waitA, waitB := a.start("SELECT pg_advisory_xact_lock(1)"), b.start("UPDATE t SET v = 1 WHERE k = 1")
+		if got := waitA() + "," + waitB(); got != "40P01 E,<nil> T" && got != "<nil> T,40P01 E" {
+			t.Errorf("the deadlock ends with %s", got)
+		}
+	})
+}
+
+func TestDelegateEndsWithItsGateway(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		c.begin(1).rows("SELECT pg_advisory_lock(1)")
+		for _, m := range []*cluster.Machine{c.holder, c.Machines()[2]} {
+			c.Network.Cut(c.gateway.Name, m.Name)
+			c.Network.Cut(m.Name, c.gateway.Name)
+		}
+		c.observer.rows("SET lock_timeout = '10s'")
+		expect(t, "the row", c.observer.rows("SELECT v, pg_advisory_lock(1) FROM t WHERE k = 1 FOR UPDATE"), "0,")
+	})
+}
+
+func TestForwardedCopy(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s, data := c.begin(1), &strings.Builder{}
+		for k := range 5000 {
+			fmt.Fprintf(data, "%d\t0\n", 1000+k)
+		}
+		// PgConn.CopyFrom waits for a mutex, which stops virtual time.
+		copyFrom := func(text string, pause time.Duration) (result string) {
+			s.rows("SAVEPOINT a; SET LOCAL statement_timeout = '5s'")
+			client := s.conn.PgConn().Frontend()
+			client.Send(&pgproto3.Query{String: "COPY t FROM STDIN"})
+			for part := range slices.Chunk([]byte(text), 1000) {
+				client.Send(&pgproto3.CopyData{Data: part})
+			}
+			expect(t, "the data", codeOf(client.Flush()), "<nil>")
+			time.Sleep(pause)
+			client.Send(&pgproto3.CopyDone{})
+			expect(t, "the end of the data", codeOf(client.Flush()), "<nil>")
+			for {
+				switch m, err := s.conn.PgConn().ReceiveMessage(t.Context()); m := m.(type) {
+				case nil:
+					t.Fatal(err)
+				case *pgproto3.ErrorResponse:
+					result = m.Code
+					defer s.rows("ROLLBACK TO a")
+				case *pgproto3.CommandComplete:
+					result = string(m.CommandTag)
+				case *pgproto3.ReadyForQuery:
+					return result
+				}
+			}
+		}
+		expect(t, "bad data", copyFrom("x\t0\n"+data.String(), 0), "22P02")
+		expect(t, "a silent client", copyFrom("999\t0\n", time.Minute), "57014")
+		expect(t, "good data", copyFrom(data.String(), 0), "COPY 5000")
+		var out strings.Builder
+		_, err := s.conn.PgConn().CopyTo(t.Context(), &out, "COPY (SELECT * FROM t WHERE k >= 1000) TO STDOUT")
+		expect(t, "the output", fmt.Sprint(err, out.String() == data.String()), "<nil> true")
+		expect(t, "COMMIT", s.outcome("COMMIT"), "COMMIT I")
+	})
+}
+
+func TestLeaseFollowsForwardedTransactions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1})
+		c.Await("all replicas have caught up", c.IsCaughtUp)
+		connectTo(t, c, 0).rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 0)")
+		for _, machine := range []int{1, 2} {
+			s, gateway := connectTo(t, c, machine), c.Machines()[machine].Node()
+			c.Await("the transactions run at their gateway", func(context.Context) bool {
+				before, _ := gateway.Forwarded()
+				for range 50 {
+					s.rows("UPDATE t SET v = v + 1 WHERE k = 1")
+					time.Sleep(10 * time.Millisecond)
+				}
+				after, _ := gateway.Forwarded()
+				return after > 0 && after == before
+			})
+			s.await("postgres.public.t", fmt.Sprint("leaseholder = ", gateway.ID()))
+		}
+	})
+}
