@@ -196,12 +196,13 @@ func (c *Config) validate() error {
 }
 
 // OwnProcess prepares the process for running only this node. It applies the memory limit to the percentages of the
-// configuration, to the garbage collector and to the backstop.
+// configuration, to the garbage collector and to the backstop. It also turns on the profiles of contention.
 func (c *Config) OwnProcess() {
 	process := &tuning.Process{Max: c.MaxMemory.Resolve()}
 	cache, sqlMemory := c.Cache.of(process.Limit()), c.MaxSQLMemory.of(process.Limit())
 	c.Process, c.Cache, c.MaxSQLMemory = process, Bytes(cache), Bytes(sqlMemory)
 	process.Apply(cache, sqlMemory)
+	tuning.SampleContention()
 }
 
 // isUnspecified reports whether host is a wildcard address, such as 0.0.0.0.
