@@ -28,7 +28,9 @@ var layers = [][]string{
 
 // vocabulary lists the packages that raftstore imports from the folder above it. They define the keys, timestamps and
 // messages that both layers exchange, and the switches of the tests. They import only each other.
-var vocabulary = []string{"kv/budget", "kv/faultinject", "kv/hlc", "kv/invariants", "kv/keys", "kv/kvpb", "kv/wire"}
+var vocabulary = []string{
+	"kv/budget", "kv/faultinject", "kv/hlc", "kv/invariants", "kv/keys", "kv/kvpb", "kv/multicore", "kv/wire",
+}
 
 // registry is the list of features. It is the only package that imports features from outside, whatever their layer.
 const registry = "sql/feature/builtin"
