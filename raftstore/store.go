@@ -9,7 +9,7 @@
 // A store has two Pebble databases (see package engine). The log engine holds the Raft logs and is synced. The state
 // engine holds the applied data and has no write-ahead log, so a command costs one fsync.
 //
-// A small pool of workers handles the Raft Readys of all replicas, and Replica.raftMu ensures that only one goroutine
+// A pool of workers handles the Raft Readys of all replicas, and Replica.raftMu ensures that only one goroutine
 // processes a replica at a time. Log appends are asynchronous (raft.Config.AsyncStorageWrites).
 //
 // # Crash recovery
@@ -52,6 +52,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
 )
@@ -68,7 +69,6 @@ const (
 	TickInterval   = 100 * time.Millisecond
 	electionTicks  = 10
 	heartbeatTicks = 3
-	workers        = 4
 )
 
 // Observer is notified of changes to replicas. Its methods are called during Raft processing, so they must not block or
@@ -162,7 +162,7 @@ type Store struct {
 	// until the new one has been added. It is acquired before Replica.mu and Store.mu.
 	creating engine.Mutex
 
-	mu       sync.RWMutex
+	mu       multicore.RWMutex
 	replicas map[kvpb.RangeID]*Replica // guarded by mu
 	// receiving holds the ranges for which a snapshot is being received.
 	receiving map[kvpb.RangeID]bool // guarded by mu
@@ -202,6 +202,7 @@ func Open(c Config) (*Store, error) {
 	c.Engines.OnCorruption(s.fail)
 	s.sideloader.sweep() // Loading has truncated some logs.
 	s.done.Go(s.support.keepHorizon)
+	workers := multicore.Workers(4, 2)
 	s.done.Add(4 + workers)
 	go func() { defer s.done.Done(); s.support.run() }()
 	go func() { defer s.done.Done(); s.watchDisk() }()
@@ -453,8 +454,7 @@ func (s *Store) forgetLocked(r *Replica) {
 
 // Replica returns the store's replica of a range.
 func (s *Store) Replica(id kvpb.RangeID) (*Replica, bool) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	r, ok := s.replicas[id]
 	return r, ok
 }
@@ -463,13 +463,13 @@ func (s *Store) Replica(id kvpb.RangeID) (*Replica, bool) {
 func (s *Store) ReplicaFor(key []byte) (*Replica, bool) {
 	var found *Replica
 	key = keys.Address(key)
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	// The unsafe conversion is safe because the tree does not retain the key.
 	s.byStart.Descend(unsafe.String(unsafe.SliceData(key), len(key)), func(_ string, r *Replica) bool {
 		found = r
 		return false
 	})
-	s.mu.RUnlock()
+	reading.RUnlock()
 	if found == nil || !found.Descriptor().Contains(key) {
 		return nil, false
 	}
@@ -478,9 +478,9 @@ func (s *Store) ReplicaFor(key []byte) (*Replica, bool) {
 
 // Replicas returns all replicas in key order. The caller must not modify the slice.
 func (s *Store) Replicas() []*Replica {
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	sorted := s.sorted
-	s.mu.RUnlock()
+	reading.RUnlock()
 	if sorted != nil {
 		return sorted
 	}
@@ -494,8 +494,7 @@ func (s *Store) Replicas() []*Replica {
 
 // ReplicasFrom returns up to count replicas whose ranges start at or after key, in key order.
 func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	s.byStart.Ascend(string(key), func(_ string, r *Replica) bool {
 		some = append(some, r)
 		return len(some) < count
@@ -505,8 +504,7 @@ func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
 
 // ReplicasBefore returns up to count replicas whose ranges start before key, in descending key order.
 func (s *Store) ReplicasBefore(key []byte, count int) (some []*Replica) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	s.byStart.Descend(string(key), func(start string, r *Replica) bool {
 		if start != string(key) {
 			some = append(some, r)
@@ -609,8 +607,7 @@ func (s *Store) failOnPanic() {
 }
 
 func (s *Store) isStopped() bool {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	return s.stopped
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // This file cleans up after parallel commits. Nobody waits for that, because the commit is announced to the
@@ -21,8 +22,6 @@ const (
 	cleanupInterval = 50 * time.Millisecond
 	// cleanupKeys is the number of keys at which a cleanup starts early, and maxAnnounced the most of one transaction.
 	cleanupKeys, maxAnnounced = 4096, 512
-	// cleanupWorkers limits the concurrent cleanups. More than one runs only if a range is slow or unavailable.
-	cleanupWorkers = 16
 	// announceTimeout is short because the cleanup soon makes an announcement unnecessary.
 	announceTimeout = time.Second
 )
@@ -92,8 +91,9 @@ func (r *resolver) send(requests []kvpb.Request, timeout time.Duration) []kvpb.R
 
 // runCleanups collects the transactions of each interval and starts their cleanup.
 func (r *resolver) runCleanups() {
-	slots := make(chan struct{}, cleanupWorkers)
-	resolved := make(chan []*release, cleanupWorkers)
+	// Several cleanups run at once only under heavy load, or if a range is slow or unavailable.
+	slots := make(chan struct{}, multicore.Workers(16, 1))
+	resolved := make(chan []*release, cap(slots))
 	var commits, deletions []*release
 	var due <-chan time.Time // nil while there is nothing to do
 	for keys := 0; ; {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // This file implements asynchronous intent resolution, which cleans up after a finished transaction:
@@ -22,11 +23,8 @@ import (
 // record's range.
 const (
 	resolverQueue   = 4096
-	resolverWorkers = 4
 	resolverBatch   = 200 // spans
 	resolverTimeout = 10 * time.Second
-	// recordWorkers is the number of transaction records that are finalized concurrently.
-	recordWorkers = 16
 	// longQueue limits the queue of spans with many intents. They are resolved in batches of longBatch spans with
 	// longPause in between, because they may cover a whole table and each batch blocks other requests.
 	longQueue = 256
@@ -81,10 +79,10 @@ func (r *resolver) start(db *DB) {
 	r.long = make(chan longRelease, longQueue)
 	r.commits, r.announcements = make(chan *release, resolverQueue), make(chan *release, resolverQueue)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
-	for range recordWorkers {
+	for range multicore.Workers(16, 1) { // These mostly wait for replication.
 		r.work.Go(r.runRecords)
 	}
-	for range resolverWorkers {
+	for range multicore.Workers(4, 2) {
 		r.work.Go(r.run)
 		r.work.Go(r.runAnnouncements)
 	}

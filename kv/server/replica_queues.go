@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/raftstore"
 )
 
@@ -187,7 +188,7 @@ func (q *queues) mergeDelay(id kvpb.RangeID, now int64, after time.Duration) tim
 }
 
 // These are the numbers of workers per queue. Package raftstore paces snapshots separately, and publishing is parallel
-// because many ranges can change at once.
+// because many ranges can change at once. The queues whose work grows with the writes have more on a large machine.
 const (
 	splitWorkers     = 2
 	mergeWorkers     = 1
@@ -196,6 +197,8 @@ const (
 	cleanWorkers     = 2 // A pass over a large range must not hold up all others.
 	intentWorkers    = 2
 	checkWorkers     = 1
+
+	processorsPerWorker = 8
 )
 
 // mergePace limits the rate of merges, which are never urgent.
@@ -211,8 +214,8 @@ func (s *Server) startQueues() {
 	start(mergeWorkers, s.queues.merge.work)
 	start(replicateWorkers, s.queues.replicate.work)
 	start(publishWorkers, s.queues.publish.work)
-	start(cleanWorkers, s.queues.clean.work)
-	start(intentWorkers, s.queues.intents.work)
+	start(multicore.Workers(cleanWorkers, processorsPerWorker), s.queues.clean.work)
+	start(multicore.Workers(intentWorkers, processorsPerWorker), s.queues.intents.work)
 	start(1, s.reclaimAfterShrinking)
 	start(1, s.trimLogs)
 	start(checkWorkers, s.queues.check.work)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -40,8 +41,8 @@ func isOrderSensitive(n plan.AggregateItem) bool { return partialsOf(n.Function)
 const (
 	// readerBytes is the memory that must be available for each parallel reader.
 	readerBytes = 8 * pageBytes
-	// maxReaders is the number of ranges that a scan reads concurrently.
-	maxReaders = 8
+	// A scan reads up to fewReaders spans concurrently, or one for every second processor if that is more.
+	fewReaders = 8
 )
 
 // parallelize distributes the scan's spans among parallel readers, if that is worthwhile.
@@ -58,7 +59,8 @@ func (s *scan) parallelize(ctx context.Context) error {
 	if !s.pushDown {
 		parts = s.subdivide(parts)
 	}
-	readers := min(len(parts), int(s.rt.env.Memory.Available(maxReaders*readerBytes)/readerBytes))
+	wantedBytes := int64(multicore.Workers(fewReaders, 2)) * readerBytes
+	readers := min(len(parts), int(s.rt.env.Memory.Available(wantedBytes)/readerBytes))
 	if !s.pushDown {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
 	}
