@@ -292,6 +292,11 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			return nil, err
 		}
 	}
+	if k := x.batch.Requests[0].Kind; k == kvpb.AddSSTable || k == kvpb.Backfill {
+		if err := x.server.Engines.AwaitCompactions(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if x.batch.AnyReplica {
 		if response, err := x.followerRead(); response != nil || err != nil {
 			return response, err

@@ -1,11 +1,50 @@
 package engine
 
 import (
+	"context"
 	"sync"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/multicore"
 )
+
+// Pebble stalls all writes while level 0 has stallingSublevels. Bulk loads wait from crowdedSublevels on, for up to
+// crowdedPatience each.
+const (
+	stallingSublevels = 12
+	crowdedSublevels  = 8
+	crowdedPatience   = 5 * time.Second
+)
+
+// AwaitCompactions delays an ingestion while level 0 is deep. Pebble does not limit ingestions, so a bulk load that is
+// faster than the compactions would stall the writes of all other clients. The only error is that of ctx.
+func (e *Engines) AwaitCompactions(ctx context.Context) error {
+	for waited := time.Duration(0); waited < crowdedPatience && e.isCrowded(); waited += compactionPause {
+		if err := hlc.Sleep(ctx, compactionPause); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *Engines) isCrowded() bool { return e.State.Metrics().Levels[0].Sublevels >= crowdedSublevels }
+
+// scheduleCompactions lets a database run one compaction at a time while that keeps up, and otherwise use up to half of
+// the processors. Each may buffer an SSTable of a memtable's size, which together must fit in a quarter of the cache's
+// size. Two are always allowed, so that a long compaction of a lower level cannot hold up level 0.
+func (e *Engines) scheduleCompactions(p *pebble.Options) {
+	const least = 2
+	affordable := int(e.options.CacheBytes / 4 / e.Memory.StateMemtable)
+	most := min(multicore.Workers(least, 2), max(affordable, least))
+	p.CompactionConcurrencyRange = func() (lower, upper int) { return 1, most }
+	// Pebble allows a further compaction for each GiB of backlog, and for each so many sublevels.
+	p.Experimental.L0CompactionConcurrency = max(stallingSublevels/most, 2)
+	p.L0StopWritesThreshold = stallingSublevels
+	p.Experimental.CompactionScheduler = newCompactions()
+}
 
 // compactions is a pebble.CompactionScheduler that grants as many concurrent compactions as the database allows. That
 // limit can rise without notice, so a waiting compaction is reconsidered after compactionPause. Pebble's own scheduler

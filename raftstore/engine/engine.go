@@ -334,7 +334,7 @@ func (e *Engines) logOptions(o Options) *pebble.Options {
 		Logger:                pebbleLogger{o.Logger, o.Fatal},
 	}
 	p.EventListener = e.listener(o.Logger)
-	p.Experimental.CompactionScheduler = newCompactions()
+	e.scheduleCompactions(p)
 	p.EnsureDefaults()
 	return p
 }
@@ -352,6 +352,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		MemTableSize:                uint64(e.Memory.StateMemtable),
 		MemTableStopWritesThreshold: stateMemtables,
 		L0CompactionThreshold:       2,
+		MaxOpenFiles:                openSSTables(),
 		Logger:                      pebbleLogger{o.Logger, o.Fatal},
 	}
 	// Flush range tombstones soon, because their space is reclaimed only afterwards.
@@ -363,7 +364,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	// each ingestion.
 	p.Experimental.IngestSplit = func() bool { return true }
 	p.Experimental.SpanPolicyFunc = splitBeforeTables
-	p.Experimental.CompactionScheduler = newCompactions()
+	e.scheduleCompactions(p)
 	p.EventListener = e.listener(o.Logger)
 	p.EventListener.FlushBegin = func(pebble.FlushInfo) { e.backlog.reset() }
 	for i := range p.Levels {
@@ -379,6 +380,17 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	}
 	p.EnsureDefaults()
 	return p
+}
+
+// openSSTables returns the number of SSTables that the state engine keeps open. Pebble's default covers only about
+// 20 GB. Most file descriptors are left to the connections.
+func openSSTables() int {
+	const least, most = 1000, 16 << 10
+	var limit syscall.Rlimit
+	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) != nil {
+		return least
+	}
+	return int(min(max(limit.Cur/4, least), most))
 }
 
 // splitBeforeTables ends an SSTable where the tables' keys begin. Each flush has some local keys. Without this bound,
