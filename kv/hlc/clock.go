@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -45,8 +46,11 @@ type Clock struct {
 	source    Source
 	maxOffset time.Duration
 
+	// wall is the wall time of the latest timestamp returned or received. That timestamp is last if last has the same
+	// wall time, and otherwise has no logical part. The usual reading thus needs no mutex.
+	wall atomic.Int64
 	mu   sync.Mutex
-	last Timestamp // guarded by mu; the latest timestamp returned or received
+	last Timestamp // guarded by mu
 }
 
 // NewClock returns a clock that is based on physical. maxOffset is the largest difference between two nodes' physical
@@ -125,35 +129,58 @@ func (c *Clock) InStep(period time.Duration) time.Duration {
 
 // Now returns a timestamp later than every timestamp that the clock has returned or received.
 func (c *Clock) Now() Timestamp {
-	wall := c.source.Now()
+	for {
+		wall := c.wall.Load()
+		if physical := c.source.Now(); physical > wall {
+			if c.wall.CompareAndSwap(wall, physical) {
+				return Timestamp{WallTime: physical}
+			}
+		} else if next, ok := c.tick(); ok {
+			return next
+		}
+	}
+}
+
+// tick advances the logical part of the clock. It fails if the wall time changes meanwhile.
+func (c *Clock) tick() (next Timestamp, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if wall > c.last.WallTime {
-		c.last = Timestamp{WallTime: wall}
-	} else {
-		c.last = c.last.Next()
+	wall := c.wall.Load()
+	next = c.last.Max(Timestamp{WallTime: wall}).Next()
+	if !c.wall.CompareAndSwap(wall, next.WallTime) { // The logical part can overflow into it.
+		return next, false
 	}
-	return c.last
+	c.last = next
+	return next, true
 }
+
+// Bound returns a timestamp that is not before the physical time or any timestamp that the clock has returned or
+// received. Unlike Now, it does not advance the clock, so processors do not contend for it. It is only for checking
+// that a deadline has not passed, because later readings can be below it.
+func (c *Clock) Bound() Timestamp { return Timestamp{WallTime: max(c.source.Now(), c.wall.Load()+1)} }
 
 // Update moves the clock past a timestamp, unless that is too far ahead of physical time. It then returns an
 // *OffsetError, and the caller must not serve anything at that timestamp.
 //
 // The limit is twice the maximum offset, because a third node's clock may have raised the timestamp.
 func (c *Clock) Update(remote Timestamp) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if remote.LessEq(c.last) {
+	wall := c.wall.Load()
+	if remote.LessEq(Timestamp{WallTime: wall}) {
 		return nil
 	}
-	if c.maxOffset > 0 && remote.WallTime > c.last.WallTime && !faultinject.Broken(faultinject.RemoteClocksAreBounded) {
+	if c.maxOffset > 0 && remote.WallTime > wall && !faultinject.Broken(faultinject.RemoteClocksAreBounded) {
 		ahead := time.Duration(remote.WallTime - c.source.Now())
 		if ahead > 2*c.maxOffset {
 			c.source.Alert()
 			return &OffsetError{Remote: remote, Ahead: ahead, Bound: c.maxOffset}
 		}
 	}
-	c.last = remote
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last = c.last.Max(remote)
+	for wall < remote.WallTime && !c.wall.CompareAndSwap(wall, remote.WallTime) {
+		wall = c.wall.Load()
+	}
 	return nil
 }
 

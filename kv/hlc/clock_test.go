@@ -2,6 +2,9 @@ package hlc
 
 import (
 	"errors"
+	"math"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -39,6 +42,35 @@ func TestUpdateRefusesClocksBeyondTheBound(t *testing.T) {
 	if got := c.Now(); got.WallTime != int64(2000*time.Millisecond) {
 		t.Fatalf("a refused reading moved the clock to %v", got)
 	}
+}
+
+// TestConcurrentReadingsAreUniqueAndOrdered uses a physical clock that often stands still, and remote timestamps that
+// are slightly ahead of it.
+func TestConcurrentReadingsAreUniqueAndOrdered(t *testing.T) {
+	var calls atomic.Int64
+	c := NewClock(func() int64 { return calls.Add(1) / 4 }, 0)
+	var latest atomic.Pointer[Timestamp] // one that some goroutine has obtained or passed on
+	latest.Store(&Timestamp{})
+	var seen sync.Map
+	var all sync.WaitGroup
+	for range 4 {
+		all.Go(func() {
+			for i := range 20_000 {
+				before := *latest.Load()
+				bound, now := c.Bound(), c.Now()
+				if _, repeated := seen.LoadOrStore(now, true); repeated || now.LessEq(before) || bound.Less(before) {
+					t.Errorf("after %v, the bound is %v and the reading %v; repeated: %t", before, bound, now, repeated)
+					return
+				}
+				if i%16 == 0 {
+					now = Timestamp{WallTime: now.WallTime + int64(i%3), Logical: math.MaxInt32 - int32(i%5)}
+					c.Update(now)
+				}
+				latest.Store(&now)
+			}
+		})
+	}
+	all.Wait()
 }
 
 func TestPrevAndNextAreInverse(t *testing.T) {

@@ -122,7 +122,7 @@ func (x *execution) CheckView() error {
 
 // checkLease checks that the batch's lease is still current and covers the batch's timestamps.
 func (x *execution) checkLease() error {
-	l := x.replica.raft.Lease(x.server.Clock.Now().Max(x.readAt).Max(x.writeAt))
+	l := x.replica.raft.Lease(x.server.Clock.Bound().Max(x.readAt).Max(x.writeAt))
 	if faultinject.Broken(faultinject.LeaseCheckedTwice) {
 		return nil
 	}
