@@ -3,6 +3,7 @@ package concurrency
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -46,8 +47,9 @@ func BenchmarkUncontendedParallel(b *testing.B) {
 	m := newManager(Config{})
 	ctx := context.Background()
 	b.ReportAllocs()
+	var clients atomic.Int64
 	b.RunParallel(func(pb *testing.PB) {
-		r := benchmarkRequest(1)
+		r := benchmarkRequest(int(clients.Add(1)))
 		r.Latches[0].Write = false
 		r.Locks[0].Strength = kvpb.LockNone
 		for pb.Next() {

@@ -54,7 +54,7 @@ type waitingPush struct {
 	err    error
 }
 
-// pushQueue is the transaction wait queue. It is guarded by the Manager's mutex.
+// pushQueue is the transaction wait queue. It is guarded by Manager.mu.
 type pushQueue struct {
 	byPushee map[kvpb.TxnID][]*waitingPush
 }

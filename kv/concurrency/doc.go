@@ -28,6 +28,7 @@
 // the transaction wait queue of the range that stores the pushee's record. Deadlocks are detected there (deadlock.go).
 //
 // The decision logic (latches.go, lock_table.go and findCycle) performs no I/O and reads no clock. Sequence and
-// WaitForPush do the waiting. One mutex guards the state of a Manager and is never held during a wait. A Manager is
-// safe for concurrent use. A Guard belongs to a single request.
+// WaitForPush do the waiting. The latch set has one mutex, and the lock table and the pushes have another. A
+// non-locking read of one key normally needs neither (point_reads.go). None of these mutexes is held during a wait or
+// together with another. A Manager is safe for concurrent use. A Guard belongs to a single request.
 package concurrency

@@ -5,6 +5,7 @@ package concurrency
 import (
 	"bytes"
 	"slices"
+	"sync"
 
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -19,21 +20,36 @@ type grant struct {
 	skipsWriters bool // a copy, because Sequence replaces the guard's request without the mutex
 }
 
-// assertGrantLocked checks that no request holds a latch that conflicts with one that g has just been granted. It
-// compares all pairs, so that it does not depend on the search structures of the latches.
-func (m *Manager) assertGrantLocked(g *Guard) {
+// grants lists the requests that hold their latches.
+type grants struct {
+	mu  sync.Mutex
+	all []grant // guarded by mu
+}
+
+func (s *grants) remove(g *Guard) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = slices.DeleteFunc(s.all, func(other grant) bool { return other.guard == g })
+}
+
+// add checks that no request holds a latch that conflicts with one that g has just been granted. It compares all
+// pairs, so that it does not depend on the search structures of the latches.
+func (s *grants) add(g *Guard) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	compared := func(g *Guard) []heldLatch { return g.latches[:min(len(g.latches), maxComparedLatches)] }
-	for _, other := range m.granted {
-		for _, a := range compared(g) {
-			for _, b := range compared(other.guard) {
+	for _, other := range s.all {
+		for i := range compared(g) {
+			for j := range compared(other.guard) {
+				a, b := &g.latches[i], &other.guard.latches[j]
 				skipped := (g.request.SkipsWriters && b.Modifies) || (other.skipsWriters && a.Modifies)
-				if !skipped && a.conflictsWith(&b) && overlaps(a.Span, b.Span) {
+				if !skipped && a.conflictsWith(b) && overlaps(a.Span, b.Span) {
 					invariants.Violated("two requests hold conflicting latches on %x and %x", a.Span.Key, b.Span.Key)
 				}
 			}
 		}
 	}
-	m.granted = append(m.granted, grant{g, g.request.SkipsWriters})
+	s.all = append(s.all, grant{g, g.request.SkipsWriters})
 }
 
 // Latches reports whether the request holds a latch on all of span, which must be a write latch if write is true. g may

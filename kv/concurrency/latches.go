@@ -66,7 +66,7 @@ func contains(s kvpb.Span, key []byte) bool {
 }
 
 // latches is the set of latches that are held or awaited on a range. A latch is inserted when its request arrives, even
-// if the request must wait, so latches are granted in order of arrival. The set is guarded by the Manager's mutex.
+// if the request must wait, so latches are granted in order of arrival. The set is guarded by Manager.latchMu.
 type latches struct {
 	list []*heldLatch           // all span latches and the first few point latches; unordered
 	few  [fewLatches]*heldLatch // initial storage of list

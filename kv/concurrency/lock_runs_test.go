@@ -35,9 +35,8 @@ func newPackingTable(minRunKeys int) *packingTable {
 // admits reports whether a request would proceed at once.
 func (p *packingTable) admits(txn *kvpb.Transaction, awaitsChanges bool, accesses ...LockAccess) bool {
 	g := &Guard{manager: p.Manager, request: Request{Txn: txn, Locks: accesses, AwaitsChanges: awaitsChanges}}
-	decided, err := p.latchAndScan(context.Background(), g)
-	p.Finish(g)
-	return err == nil && decided == proceed
+	defer p.Finish(g)
+	return p.latch(context.Background(), g) == nil && p.scan(g) == proceed
 }
 
 // TestPackedLocksBehaveLikeEntries applies the same random operations to a table with runs and to one without.

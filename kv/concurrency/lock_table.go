@@ -269,7 +269,7 @@ func (l *lock) holder(id kvpb.TxnID) *holder {
 }
 
 // lockTable holds the locks of a range and their queues. It is a state machine that performs no I/O and reads no clock.
-// It is guarded by the Manager's mutex.
+// It is guarded by Manager.mu.
 type lockTable struct {
 	locks      btree.BTreeG[*lock] // by key
 	runs       []*lockRun          // the locks without entries, oldest first; see lock_runs.go

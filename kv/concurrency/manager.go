@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // PushDelay is how long a request waits for a transaction before pushing it. Most locks are released sooner. No
@@ -53,13 +54,22 @@ type Guard struct {
 	request Request
 	arrival uint64
 
-	// The following fields are guarded by manager.mu.
+	// Only the request's own goroutine changes the following fields. Others read the first two while the latches are
+	// held.
 
 	latches []heldLatch
 	run     []heldLatch // a prefix of latches; see latches.runs
+	stripe  *readStripe // holds the latch of a point read; if it is nil, the latches are in the latch set
 	latched bool
-	skipped []string      // the keys whose latches SkipsWriters has passed; sorted
-	done    chan struct{} // closed when the latches are released; allocated by the first waiter
+	skipped []string // the keys whose latches SkipsWriters has passed; sorted
+	// hasQueued is set if the request has waited for a lock, and so may have positions in queues.
+	hasQueued bool
+
+	// done is closed when the latches are released. The first waiter allocates it. It is guarded by the mutex of stripe
+	// or of the latch set.
+	done chan struct{}
+
+	// The following fields are guarded by manager.mu.
 
 	queued          []*lock // locks in whose queues the request has a position
 	blocked         *lock   // lock that the request is waiting for
@@ -140,11 +150,11 @@ func (g *Guard) SkipsLocked(key []byte) bool {
 	if g.request.Wait != kvpb.WaitSkip {
 		return false
 	}
-	g.manager.mu.Lock()
-	defer g.manager.mu.Unlock()
 	if _, found := slices.BinarySearch(g.skipped, string(key)); found {
 		return true
 	}
+	g.manager.mu.Lock()
+	defer g.manager.mu.Unlock()
 	return g.manager.table.skips(g, key)
 }
 
@@ -216,19 +226,31 @@ type Config struct {
 // CommittedHolder is called when the lock of a committed transaction is released. It must not call the Manager.
 type CommittedHolder func(kvpb.Span, kvpb.LockStrength, kvpb.TxnMeta)
 
-// Manager isolates the requests of one range. It is safe for concurrent use after Init. Everything that an uncontended
-// request needs is stored inline, so that it is adjacent in memory to the rest of the range's state.
+// Manager isolates the requests of one range. It is safe for concurrent use after Init.
 type Manager struct {
 	pusher Pusher
 	logger *slog.Logger
 	clock  *hlc.Clock
 
-	mu       sync.Mutex
-	arrivals uint64    // guarded by mu
-	latches  latches   // guarded by mu
-	table    lockTable // guarded by mu
-	pushes   pushQueue // guarded by mu
-	granted  []grant   // guarded by mu; used only if assertions are enabled
+	pointReads pointReads
+
+	latchMu  multicore.TimedMutex
+	arrivals uint64  // guarded by latchMu
+	latches  latches // guarded by latchMu
+
+	mu     multicore.TimedMutex
+	table  lockTable // guarded by mu
+	pushes pushQueue // guarded by mu
+
+	// conflicted is the total time for which requests have waited for the latches and locks of others.
+	conflicted atomic.Int64
+	grants     grants // used only if assertions are enabled
+}
+
+// Waited returns the total time for which requests have waited for the manager's mutexes, and for conflicting requests
+// and transactions. Dividing the range shortens only the former.
+func (m *Manager) Waited() (mutexes, conflicts time.Duration) {
+	return m.latchMu.Waited() + m.mu.Waited(), time.Duration(m.conflicted.Load())
 }
 
 // Init initializes a zero Manager. The Manager must not be copied afterwards.
@@ -263,6 +285,8 @@ var guards = sync.Pool{New: func() any { return new(Guard) }}
 //   - *kvpb.TransactionAbortedError, if the request's transaction was aborted, for example to break a deadlock
 //   - *kvpb.NotLeaseholderError, after LeaseLost
 func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, error) {
+	// An intent blocks a point read only if evaluation finds it too, so the first attempt can leave out the lock table.
+	needsTable := !r.NoLockTable && len(r.Locks) > 0 && (g != nil || !r.isPointRead())
 	if g == nil {
 		g = guards.Get().(*Guard)
 		g.manager = m
@@ -270,7 +294,10 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 	g.request = r
 	var limits waitLimits
 	for {
-		decided, err := m.latchAndScan(ctx, g)
+		decided, err := proceed, m.latch(ctx, g)
+		if err == nil && needsTable {
+			decided = m.scan(g)
+		}
 		switch {
 		case err != nil:
 		case decided == proceed:
@@ -280,7 +307,9 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 		default:
 			began := time.Now()
 			err = m.waitForLock(ctx, g, &limits)
-			g.waited += time.Since(began)
+			waited := time.Since(began)
+			g.waited += waited
+			m.conflicted.Add(int64(waited))
 		}
 		if err != nil {
 			limits.stop()
@@ -290,69 +319,104 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 	}
 }
 
-// latchAndScan acquires the latches and scans the lock table. It releases the latches again unless the decision is to
-// proceed.
-func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) {
-	m.mu.Lock()
+// latch acquires the request's latches. If it fails, the caller must release them all the same.
+func (m *Manager) latch(ctx context.Context, g *Guard) error {
+	m.unlatch(g) // The caller may be sequencing again without a conflict.
+	g.latches, g.skipped, g.latched = slices.Grow(g.latches[:0], len(g.request.Latches)), nil, true
+	for _, l := range g.request.Latches {
+		g.latches = append(g.latches, heldLatch{Latch: l, guard: g})
+	}
+	if !g.request.isPointRead() || !m.pointReads.tryAdd(g) {
+		if err := m.awaitAll(ctx, m.pointReads.announce(g, m.insertLatches(g))); err != nil {
+			return err
+		}
+	}
+	if invariants.Enabled {
+		m.grants.add(g)
+	}
+	g.known = m.table.finished.count.Load()
+	return nil
+}
+
+// insertLatches adds the request to the latch set, and returns a channel for each request that it must wait for.
+func (m *Manager) insertLatches(g *Guard) (ends []chan struct{}) {
+	m.latchMu.Lock()
 	if g.arrival == 0 {
 		m.arrivals++
 		g.arrival = m.arrivals
 	}
-	m.unlatchLocked(g) // The caller may be sequencing again without a conflict.
-	g.latches, g.skipped = slices.Grow(g.latches[:0], len(g.request.Latches)), nil
-	for _, l := range g.request.Latches {
-		g.latches = append(g.latches, heldLatch{Latch: l, guard: g})
-	}
 	g.waits = m.latches.insert(g, g.waits[:0])
-	g.latched = true
+	for _, other := range g.waits {
+		ends = append(ends, other.unlatched())
+	}
+	m.latchMu.Unlock()
+	clear(g.waits)
 	slices.Sort(g.skipped)
-	if len(g.waits) > 0 {
-		ends := make([]chan struct{}, len(g.waits))
-		for i, other := range g.waits {
-			if other.done == nil {
-				other.done = make(chan struct{})
-			}
-			ends[i] = other.done
-			g.waits[i] = nil
-		}
-		m.mu.Unlock()
-		for _, end := range ends {
-			select {
-			case <-end:
-			case <-ctx.Done():
-				return proceed, ctx.Err() // Finish drops the latches
-			}
-		}
-		m.mu.Lock()
-	}
-	defer m.mu.Unlock()
-	if invariants.Enabled {
-		m.assertGrantLocked(g)
-	}
-	g.known = m.table.finished.count.Load()
-	if g.request.NoLockTable || len(g.request.Locks) == 0 {
-		return proceed, nil
-	}
-	decided := m.table.scan(g)
-	if decided != proceed {
-		m.unlatchLocked(g)
-	}
-	return decided, nil
+	return ends
 }
 
-func (m *Manager) unlatchLocked(g *Guard) {
-	if !g.latched {
-		return
+// awaitAll waits until some channels of Guard.unlatched are closed.
+func (m *Manager) awaitAll(ctx context.Context, ends []chan struct{}) error {
+	if len(ends) == 0 {
+		return nil
 	}
-	if invariants.Enabled {
-		m.granted = slices.DeleteFunc(m.granted, func(other grant) bool { return other.guard == g })
+	defer func(began time.Time) { m.conflicted.Add(int64(time.Since(began))) }(time.Now())
+	for _, end := range ends {
+		select {
+		case <-end:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 	}
-	m.latches.remove(g)
-	g.latched = false
+	return nil
+}
+
+// unlatched returns a channel that is closed when the latches are released. The caller holds the mutex of g.done.
+func (g *Guard) unlatched() chan struct{} {
+	if g.done == nil {
+		g.done = make(chan struct{})
+	}
+	return g.done
+}
+
+// signalUnlatched wakes the requests that wait for the latches. The caller holds the mutex of g.done.
+func (g *Guard) signalUnlatched() {
 	if g.done != nil {
 		close(g.done)
 		g.done = nil
 	}
+}
+
+// scan scans the lock table. It releases the latches unless the decision is to proceed.
+func (m *Manager) scan(g *Guard) decision {
+	m.mu.Lock()
+	decided := m.table.scan(g)
+	m.mu.Unlock()
+	g.hasQueued = g.hasQueued || decided == wait
+	if decided != proceed {
+		m.unlatch(g)
+	}
+	return decided
+}
+
+// unlatch releases the request's latches, if it has any.
+func (m *Manager) unlatch(g *Guard) {
+	if !g.latched {
+		return
+	}
+	g.latched = false
+	if invariants.Enabled {
+		m.grants.remove(g)
+	}
+	if g.stripe != nil {
+		m.pointReads.remove(g)
+		return
+	}
+	m.pointReads.withdraw(g)
+	m.latchMu.Lock()
+	defer m.latchMu.Unlock()
+	m.latches.remove(g)
+	g.signalUnlatched()
 }
 
 // HandleConflict adds the intents that evaluation found to the lock table, releases the latches, and returns the guard
@@ -370,8 +434,8 @@ func (m *Manager) HandleConflict(ctx context.Context, g *Guard, e *kvpb.LockConf
 		// Evaluation could not ignore this intent, so the request must push again and resolve it.
 		g.pushed = slices.DeleteFunc(g.pushed, func(t kvpb.TxnMeta) bool { return t.ID == found.Txn.ID })
 	}
-	m.unlatchLocked(g)
 	m.mu.Unlock()
+	m.unlatch(g)
 	return g, nil
 }
 
@@ -380,12 +444,12 @@ func (m *Manager) Finish(g *Guard) {
 	if g == nil {
 		return
 	}
-	m.mu.Lock()
-	m.unlatchLocked(g)
-	if g.blocked != nil || len(g.queued) > 0 {
+	if g.hasQueued {
+		m.mu.Lock()
 		m.table.leave(g)
+		m.mu.Unlock()
 	}
-	m.mu.Unlock()
+	m.unlatch(g)
 	if len(g.latches) > maxPooledLatches {
 		return
 	}

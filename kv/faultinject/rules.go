@@ -61,6 +61,9 @@ const (
 	// LatchesUntilApplied requires a writer to hold its latches until its command is applied. If it is broken, it
 	// releases them when it proposes.
 	LatchesUntilApplied
+	// PointReadsWaitForWrites requires the read of one key to enter the latch set if a write of that key is in
+	// progress. If it is broken, the read proceeds at once.
+	PointReadsWaitForWrites
 	// AmbiguousIsNotRetried forbids resending a write with an unknown outcome unless it is idempotent. If it is broken,
 	// the router resends it.
 	AmbiguousIsNotRetried
@@ -319,6 +322,7 @@ var names = [count]string{
 	AbortedStaysAborted:          "aborted stays aborted",
 	LiveTxnsAreNotAborted:        "live transactions are not aborted",
 	RolledBackIsGone:             "rolled-back writes do not commit",
+	PointReadsWaitForWrites:      "point reads wait for writes",
 	LatchesUntilApplied:          "latches until applied",
 	AmbiguousIsNotRetried:        "ambiguous writes are not retried",
 	SnapshotCarriesLocks:         "a snapshot carries locks",

@@ -30,6 +30,7 @@ func TestBrokenRulesViolateInvariants(t *testing.T) {
 	}{
 		{faultinject.WritesAboveReads, "Bank", "lands below an earlier read"},
 		{faultinject.LatchesUntilApplied, "Bank", "released its latches"},
+		{faultinject.PointReadsWaitForWrites, "Bank", "conflicting latches"},
 		{faultinject.WriteTooOld, "Bank|ABatch", "is not above the version"},
 		{faultinject.NewLeaseAboveReads, "FollowTheLease|Transfer", "below the start of its lease"},
 		{faultinject.CommitAtReadTimestamp, "Bank", "and commits at"},

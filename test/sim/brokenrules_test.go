@@ -155,6 +155,7 @@ var brokenRules = []brokenRule{
 	{faultinject.LiveTxnsAreNotAborted, busy(1, longLocks)},
 	{faultinject.RolledBackIsGone, busy(1, lists)},
 	{faultinject.LatchesUntilApplied, busy(3, lists)},
+	{faultinject.PointReadsWaitForWrites, busy(3, lists)},
 	{faultinject.AmbiguousIsNotRetried, hard(set, nemesis.Kill, nemesis.Stop)},
 	{faultinject.SnapshotCarriesLocks, crowded(busy(4, slowLists, nemesis.Move, nemesis.Transfer))},
 	{faultinject.LogKeepsUnflushed, hard(large, nemesis.KillAll)},
