@@ -5,10 +5,10 @@ import (
 	"encoding/binary"
 	"slices"
 	"sort"
-	"sync"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // cachedRange is an immutable entry of the range cache.
@@ -48,7 +48,7 @@ func (h keyHead) less(o keyHead) bool { return h.high < o.high || (h.high == o.h
 // instead of a tree, although that makes updates slower, and a search starts in an index that is small enough to stay
 // in the CPU cache.
 type rangeCache struct {
-	mu     sync.RWMutex
+	mu     multicore.RWMutex
 	ranges []rangeEntry // guarded by mu; in key order
 	index  []keyHead    // guarded by mu; the end key of every indexStep-th range
 }
@@ -90,8 +90,7 @@ func (c *rangeCache) afterLocked(key []byte) int {
 // lookup returns the cached range that contains key, or nil.
 func (c *rangeCache) lookup(key []byte) *cachedRange {
 	key = keys.Address(key)
-	c.mu.RLock()
-	defer c.mu.RUnlock()
+	defer c.mu.RLock().RUnlock()
 	_, found := c.lookupLocked(key)
 	return found
 }

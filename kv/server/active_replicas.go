@@ -43,8 +43,7 @@ func (s *Server) acquire(raft *raftstore.Replica) *replica {
 
 // acquireIfActive is like acquire, but returns nil instead of creating the state.
 func (s *Server) acquireIfActive(raft *raftstore.Replica) *replica {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	r, _ := raft.ObserverState.(*replica)
 	if r != nil {
 		r.users.Add(1)
@@ -57,13 +56,18 @@ func (s *Server) dropLocked(r *replica) {
 	r.raft.ObserverState = nil
 }
 
-// release ends a use that acquire has begun.
+// retain begins another use of a replica that the caller has acquired.
+func (r *replica) retain() {
+	defer r.server.mu.RLock().RUnlock()
+	r.users.Add(1)
+}
+
+// release ends a use that acquire or retain has begun.
 func (r *replica) release() { r.users.Add(-1) }
 
 // activeReplicas returns the replicas that currently have in-memory state.
 func (s *Server) activeReplicas() []*replica {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	all := make([]*replica, 0, len(s.replicas))
 	for _, r := range s.replicas {
 		all = append(all, r)
@@ -72,8 +76,7 @@ func (s *Server) activeReplicas() []*replica {
 }
 
 func (s *Server) countActive() int {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	defer s.mu.RLock().RUnlock()
 	return len(s.replicas)
 }
 
@@ -111,9 +114,9 @@ func (s *Server) forgetReplica(raft *raftstore.Replica) {
 
 // rate returns a range's load in requests per second, which is zero for an inactive range.
 func (s *Server) rate(id kvpb.RangeID) float64 {
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	r := s.replicas[id]
-	s.mu.RUnlock()
+	reading.RUnlock()
 	if r == nil {
 		return 0
 	}
@@ -123,8 +126,8 @@ func (s *Server) rate(id kvpb.RangeID) float64 {
 
 // isScanned reports whether most of a range's load comes from large reads.
 func (s *Server) isScanned(id kvpb.RangeID) bool {
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	r := s.replicas[id]
-	s.mu.RUnlock()
+	reading.RUnlock()
 	return r != nil && r.load.rates().mostlyScans()
 }

@@ -31,10 +31,11 @@ type Collection struct {
 // CollectBefore garbage collects the tables whose leases this store has, without pauses. It gives up their history
 // before cutoff regardless of TTLs. If a range fails, it continues with the others and returns the first error.
 func (s *Server) CollectBefore(ctx context.Context, cutoff hlc.Timestamp) (c Collection, failure error) {
-	if !s.serving.TryRLock() {
+	serving := s.serving.Local()
+	if !serving.TryRLock() {
 		return c, errStopping
 	}
-	defer s.serving.RUnlock()
+	defer serving.RUnlock()
 	if err := s.Clock.Update(cutoff); err != nil {
 		return c, err
 	}
@@ -102,10 +103,11 @@ const catchUpTimeout = 5 * time.Second
 // error is engine.ErrNoRoom if the disk is too full for a compaction, and a *kvpb.UnavailableError if the node is
 // stopping.
 func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (missed int, _ error) {
-	if !s.serving.TryRLock() {
+	serving := s.serving.Local()
+	if !serving.TryRLock() {
 		return 0, errStopping
 	}
-	defer s.serving.RUnlock()
+	defer serving.RUnlock()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()

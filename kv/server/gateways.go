@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // gatewayMeter finds out whether nearly all transactional requests to a range come from one node. The lease then
@@ -14,14 +15,45 @@ import (
 // It uses the majority vote of Boyer and Moore (1981), which needs one counter for any number of nodes. It is safe for
 // concurrent use.
 type gatewayMeter struct {
-	mu sync.Mutex // guards the fields below
-	// candidate leads all other gateways together by lead of the total requests in this interval.
-	candidate   kvpb.NodeID
-	lead, total int
+	votes multicore.Striped[gatewayStripe] // of the current interval
+
+	mu sync.Mutex // guards the fields below; acquired before the mutexes of the stripes
 	// previous is the main gateway of the last busy interval, or 0. intervals counts the consecutive intervals in which
 	// it has been that, and idle those since then.
 	previous        kvpb.NodeID
 	intervals, idle int
+}
+
+type gatewayStripe struct {
+	mu   sync.Mutex
+	vote gatewayVote // guarded by mu
+}
+
+// gatewayVote says that candidate leads all other gateways together by lead of the total requests.
+type gatewayVote struct {
+	candidate   kvpb.NodeID
+	lead, total int
+}
+
+// add combines two votes.
+func (v *gatewayVote) add(other gatewayVote) {
+	v.total += other.total
+	switch {
+	case other.candidate == v.candidate:
+		v.lead += other.lead
+	case other.lead > v.lead:
+		v.candidate, v.lead = other.candidate, other.lead-v.lead
+	default:
+		v.lead -= other.lead
+	}
+}
+
+// leader returns the node that has sent about four fifths of the requests, or 0.
+func (v *gatewayVote) leader() kvpb.NodeID {
+	if 5*v.lead < 3*v.total {
+		return 0
+	}
+	return v.candidate
 }
 
 const (
@@ -46,33 +78,32 @@ func (m *gatewayMeter) note(b *kvpb.BatchRequest) {
 	if first.Fragment != nil || first.Copy != nil || len(b.Requests) >= largeBatch {
 		node, weight = 0, 8
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.total += weight
-	switch {
-	case node == m.candidate:
-		m.lead += weight
-	case weight > m.lead:
-		m.candidate, m.lead = node, weight-m.lead
-	default:
-		m.lead -= weight
-	}
+	stripe := m.votes.Local()
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	stripe.vote.add(gatewayVote{node, weight, weight})
 }
 
-// leaderLocked returns the node that has sent about four fifths of the current interval's requests, or 0.
-func (m *gatewayMeter) leaderLocked() kvpb.NodeID {
-	if 5*m.lead < 3*m.total {
-		return 0
+// count returns the vote of the current interval. If ends is set, it begins the next interval.
+func (m *gatewayMeter) count(ends bool) (vote gatewayVote) {
+	for stripe := range m.votes.All() {
+		stripe.mu.Lock()
+		vote.add(stripe.vote)
+		if ends {
+			stripe.vote = gatewayVote{}
+		}
+		stripe.mu.Unlock()
 	}
-	return m.candidate
+	return vote
 }
 
 // advance ends an interval.
 func (m *gatewayMeter) advance() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch leader := m.leaderLocked(); {
-	case m.total < minGatewayRequests:
+	vote := m.count(true)
+	switch leader := vote.leader(); {
+	case vote.total < minGatewayRequests:
 		m.intervals, m.idle = 0, m.idle+1
 		if m.idle >= idleIntervals {
 			m.previous = 0
@@ -82,7 +113,6 @@ func (m *gatewayMeter) advance() {
 	default:
 		m.previous, m.intervals, m.idle = leader, 1, 0
 	}
-	m.candidate, m.lead, m.total = 0, 0, 0
 }
 
 // steady returns the node that has been the main gateway for steadyIntervals, or 0.
@@ -98,7 +128,8 @@ func (m *gatewayMeter) steady() kvpb.NodeID {
 // main is like steady, but needs less evidence for the node self. A lease that has just arrived then stays.
 func (m *gatewayMeter) main(self kvpb.NodeID) kvpb.NodeID {
 	m.mu.Lock()
-	isSelf := m.previous == self || (m.total >= minGatewayRequests/2 && m.leaderLocked() == self)
+	vote := m.count(false)
+	isSelf := m.previous == self || (vote.total >= minGatewayRequests/2 && vote.leader() == self)
 	m.mu.Unlock()
 	if isSelf {
 		return self
@@ -108,9 +139,9 @@ func (m *gatewayMeter) main(self kvpb.NodeID) kvpb.NodeID {
 
 // mainGateway returns the node from which nearly all requests to a range come, or 0.
 func (s *Server) mainGateway(id kvpb.RangeID) kvpb.NodeID {
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	r := s.replicas[id]
-	s.mu.RUnlock()
+	reading.RUnlock()
 	if r == nil {
 		return 0
 	}

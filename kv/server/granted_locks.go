@@ -31,9 +31,9 @@ func (s *Server) GrantedLocks(span kvpb.Span, limit int) (locks []concurrency.Gr
 		}
 		return true
 	}
-	s.mu.RLock()
+	reading := s.mu.RLock()
 	replicas := slices.Collect(maps.Values(s.replicas))
-	s.mu.RUnlock()
+	reading.RUnlock()
 	for _, r := range replicas { // A lock is stored before it leaves the memory, so the memory comes first.
 		r.locks.EachGranted(span.Key, add)
 	}

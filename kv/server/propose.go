@@ -135,7 +135,7 @@ func (x *execution) detach(proposal *raftstore.Proposal) {
 	x.guard, x.effects, x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong = nil, effects{},
 		nil, nil, nil
 	s.work.Add(1)
-	rest.replica.users.Add(1)
+	rest.replica.retain()
 	go func() {
 		defer s.work.Done()
 		defer rest.replica.release()

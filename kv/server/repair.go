@@ -16,10 +16,11 @@ import (
 // Rewrite replicates the current content of a span again, for a replica that has lost it; see raftstore/repair.go. It
 // fails unless this store leads the range.
 func (s *Server) Rewrite(ctx context.Context, q *raftstore.RewriteRequest) (*raftstore.RewriteResponse, error) {
-	if !s.serving.TryRLock() {
+	serving := s.serving.Local()
+	if !serving.TryRLock() {
 		return nil, errStopping
 	}
-	defer s.serving.RUnlock()
+	defer serving.RUnlock()
 	if s.ctx.Err() != nil {
 		return nil, errStopping
 	}

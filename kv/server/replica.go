@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -27,7 +28,9 @@ import (
 type replica struct {
 	server *Server
 	raft   *raftstore.Replica
-	users  atomic.Int32 // counts acquire minus release; incremented under Server.mu or by a current user
+	// users counts acquire minus release. It is incremented only under Server.mu, so it cannot be underestimated by the
+	// holder of the write lock.
+	users multicore.Counter
 	// transferring is set during a lease transfer.
 	transferring atomic.Bool
 	// ready is the sequence of the lease for which prepare has loaded the state.
@@ -115,7 +118,7 @@ func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseS
 		if r.server.ctx.Err() != nil {
 			return raftstore.LeaseStatus{}, errStopping
 		}
-		now := r.server.Clock.Now()
+		now := r.server.Clock.Bound()
 		l := r.raft.Lease(now.Max(ts))
 		if l.Mine && l.State == raftstore.LeaseUsable {
 			if r.ready.Load() != l.Sequence {

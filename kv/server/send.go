@@ -37,10 +37,11 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if err := s.Clock.AwaitConfirmed(ctx); err != nil {
 		return nil, &kvpb.UnavailableError{Cause: err.Error()}
 	}
-	if !s.serving.TryRLock() {
+	serving := s.serving.Local()
+	if !serving.TryRLock() {
 		return nil, errStopping
 	}
-	defer s.serving.RUnlock()
+	defer serving.RUnlock()
 	if s.ctx.Err() != nil {
 		return nil, errStopping
 	}

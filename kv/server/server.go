@@ -37,6 +37,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
@@ -128,13 +129,13 @@ type Server struct {
 	// recentReads is used only if assertions are enabled.
 	recentReads recentReads
 
-	mu sync.RWMutex
+	mu multicore.RWMutex
 	// replicas holds the in-memory state of the active ranges.
 	replicas map[kvpb.RangeID]*replica // guarded by mu
 	evicted  evictedBounds             // guarded by mu
 
-	// serving is read-locked by each request. Close write-locks it to wait for them.
-	serving sync.RWMutex
+	// Each request read-locks one stripe of serving. Close write-locks them all to wait for the requests.
+	serving multicore.Striped[sync.RWMutex]
 
 	ctx       context.Context // canceled by Close
 	cancel    context.CancelFunc
@@ -148,7 +149,7 @@ type Server struct {
 	counters      counters
 	served        atomic.Pointer[requestRates] // summed over all ranges
 	divergent     atomic.Int64                 // inconsistent replicas found since the store was opened
-	batches       atomic.Int64                 // batches that have begun to execute
+	batches       multicore.Counter            // batches that have begun to execute
 	followerReads atomic.Int64                 // batches served as follower reads
 }
 
@@ -242,12 +243,14 @@ func (s *Server) Close() {
 	s.cancel()
 	s.outlastGuarantees()
 	s.store.Close() // This fails all proposals.
-	for !s.serving.TryLock() {
-		// Make the requests that wait for locks give up.
-		for _, r := range s.activeReplicas() {
-			r.locks.LeaseLost()
+	for serving := range s.serving.All() {
+		for !serving.TryLock() {
+			// Make the requests that wait for locks give up.
+			for _, r := range s.activeReplicas() {
+				r.locks.LeaseLost()
+			}
+			time.Sleep(closePause)
 		}
-		time.Sleep(closePause)
 	}
 	s.work.Wait()
 }

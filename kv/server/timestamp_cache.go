@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // timestampCache records the latest timestamp at which each key of a range was read, so that the leaseholder can push
@@ -17,8 +18,11 @@ import (
 type timestampCache struct {
 	points, holders *pointReads // lock_history.go describes the latter
 
-	mu       sync.Mutex
-	latest   read               // guarded by mu; the maximum of all reads and the low-water mark
+	// latestPoints has the maximum of the range's point reads, by the tags of their keys. A point read needs no more.
+	latestPoints multicore.Striped[latestRead]
+
+	mu       multicore.TimedMutex
+	latest   read               // guarded by mu; the maximum of all span reads and the low-water mark
 	lowWater read               // guarded by mu
 	spans    [2]*readGeneration // guarded by mu; the younger first; nil if empty
 	// unknownHolders is at or above the commit timestamps that holders lacks. It is guarded by mu.
@@ -51,6 +55,24 @@ func (r read) later(s read) read {
 	return r
 }
 
+// latestRead is the maximum of some reads. It is safe for concurrent use.
+type latestRead struct {
+	mu   sync.Mutex
+	read read // guarded by mu
+}
+
+func (l *latestRead) load() read {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.read
+}
+
+func (l *latestRead) raise(r read) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.read = l.read.later(r)
+}
+
 // readGeneration stores span reads as the start keys of adjacent intervals. Each read applies from its key up to the
 // next key.
 type readGeneration struct {
@@ -77,18 +99,35 @@ func (c *timestampCache) trim(ts hlc.Timestamp) {
 	}
 }
 
-// maxTimestamp returns the highest timestamp in the cache.
-func (c *timestampCache) maxTimestamp() hlc.Timestamp {
+// maximums yields reads whose maximum is that of the whole cache.
+func (c *timestampCache) maximums(yield func(read) bool) {
+	for stripe := range c.latestPoints.All() {
+		if !yield(stripe.load()) {
+			return
+		}
+	}
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.latest.at
+	latest := c.latest
+	c.mu.Unlock()
+	yield(latest)
+}
+
+// maxTimestamp returns the highest timestamp in the cache.
+func (c *timestampCache) maxTimestamp() (latest hlc.Timestamp) {
+	for r := range c.maximums {
+		latest = latest.Max(r.at)
+	}
+	return latest
 }
 
 // allows reports whether the transaction id may write any key at ts.
 func (c *timestampCache) allows(ts hlc.Timestamp, id kvpb.TxnID) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.latest.floor(id).LessEq(ts)
+	for r := range c.maximums {
+		if ts.Less(r.floor(id)) {
+			return false
+		}
+	}
+	return true
 }
 
 // rotateLocked evicts the older generation and starts a new one.
@@ -101,17 +140,19 @@ func (c *timestampCache) rotateLocked() {
 
 // add records a read of span at ts. id is the reading transaction, or zero.
 func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
+	r := read{ts, reader(shortID(id))}
+	if len(span.EndKey) == 0 {
+		set, tag := c.points.place(span.Key)
+		c.latestPoints.At(tag).raise(r)
+		set.add(tag, r)
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := read{ts, reader(shortID(id))}
 	if c.lowWater.later(r) == c.lowWater {
 		return
 	}
 	c.latest = c.latest.later(r)
-	if len(span.EndKey) == 0 {
-		c.points.add(span.Key, r)
-		return
-	}
 	if young := c.spans[0]; young != nil && young.bounds.Len() >= maxSpanBounds {
 		c.rotateLocked()
 	}
@@ -166,12 +207,13 @@ func (g *readGeneration) add(start, end string, r read) {
 // floor returns the lowest timestamp at which the earlier reads allow a write of key. A transaction may write at the
 // timestamp of its own read.
 func (c *timestampCache) floor(key []byte, id kvpb.TxnID) hlc.Timestamp {
+	set, tag := c.points.place(key)
+	r := set.latest(tag)
+	if own := c.latestPoints.At(tag).load(); own.at.Less(r.at) {
+		r = read{at: own.at} // The shared table's floor comes from the read of another key.
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.points.latest(key)
-	if c.latest.at.Less(r.at) {
-		r = read{at: c.latest.at} // The shared table's floor comes from another range's read.
-	}
 	r = r.later(c.lowWater)
 	for _, g := range c.spans {
 		if g != nil && r.at.LessEq(g.latest.at) {

@@ -53,12 +53,7 @@ func (t *pointReads) place(key []byte) (set *pointSet, tag uint32) {
 	return &t[hash%pointSets], uint32(hash >> 32)
 }
 
-// add records a read of a key.
-func (t *pointReads) add(key []byte, r read) {
-	set, tag := t.place(key)
-	set.add(tag, r)
-}
-
+// add records a read of the key with a tag.
 func (set *pointSet) add(tag uint32, r read) {
 	set.mu.Lock()
 	defer set.mu.Unlock()
@@ -78,9 +73,8 @@ func (set *pointSet) add(tag uint32, r read) {
 	oldest.raise(r)
 }
 
-// latest returns an upper bound for the latest read of a key.
-func (t *pointReads) latest(key []byte) read {
-	set, tag := t.place(key)
+// latest returns an upper bound for the latest read of the key with a tag.
+func (set *pointSet) latest(tag uint32) read {
 	set.mu.Lock()
 	defer set.mu.Unlock()
 	for i := range set.ways {
