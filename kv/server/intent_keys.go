@@ -3,13 +3,13 @@ package server
 import (
 	"bytes"
 	"slices"
-	"sync"
 
 	"github.com/tidwall/btree"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -30,7 +30,7 @@ import (
 // The set also knows whose intents they are. A scan that has pushed a transaction above its timestamp ignores all
 // intents of that transaction, and therefore need not look at any of them.
 type intentKeys struct {
-	mu       sync.Mutex
+	mu       multicore.TimedMutex
 	lease    int64                    // guarded by mu; the sequence of the lease that the set was loaded for
 	complete bool                     // guarded by mu; if it is false, the set is disabled and empty
 	keys     *btree.BTreeG[intentKey] // guarded by mu

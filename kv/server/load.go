@@ -2,17 +2,20 @@ package server
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // loadMeter computes a moving average of a range's requests per second.
 type loadMeter struct {
-	reads, writes atomic.Int64 // total requests
-	scanned       atomic.Int64 // total work of large reads, as an equivalent number of requests
+	reads   multicore.Counter // total requests without writes
+	writes  atomic.Int64      // total requests with writes
+	scanned atomic.Int64      // total work of large reads, as an equivalent number of requests
 	// sample samples the requests for load-based splitting. It is nil unless the range is overloaded.
 	sample   atomic.Pointer[splitSample]
 	gateways gatewayMeter
@@ -159,7 +162,10 @@ func (s *Server) trackLoad(ctx context.Context) {
 		case <-ticker.C:
 		}
 		now := s.Clock.Now()
-		node := nodeLoad{hasPeers: s.loadCanMove(), saturated: s.processorsSaturated(&processors, now.Time())}
+		node := nodeLoad{
+			hasPeers: s.loadCanMove(), saturated: s.processorsSaturated(&processors, now.Time()),
+			processors: runtime.GOMAXPROCS(0),
+		}
 		var served requestRates
 		used := s.activeReplicas()
 		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/scanChunk, maxLoadSlowdown))))

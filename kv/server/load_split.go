@@ -12,9 +12,10 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// This file implements load-based splitting. A busy range is split so that one part can move to another node. That has
-// a cost, because a transaction on one range may then span two. The threshold (Config.SplitRate) is therefore high: by
-// default a range must use about half a core. The split must also relieve something (see splitHelps).
+// This file implements load-based splitting. A busy range is split so that one part can move to another node, or so
+// that the parts have their own Raft groups and mutexes. That has a cost, because a transaction on one range may then
+// span two. The threshold (Config.SplitRate) is therefore high: by default a range must use about half a core. The
+// split must also relieve something (see splitHelps).
 //
 // The split key comes from a sample of the requests (splitSample). Some of their keys become candidates, and for each
 // one the sample counts the later requests that lie to its left, lie to its right, or span it. The best candidate
@@ -129,6 +130,7 @@ type loadSplit struct {
 	began time.Time   // the start of the current sample, or zero
 	after time.Time   // the earliest start of the next sample
 	raft  utilization // of the range's Raft processing
+	waits contention  // for the range's mutexes
 	// scanning rises for each interval in which scans saturate the node, and falls for each other one.
 	scanning int
 }
@@ -207,6 +209,34 @@ func (u *utilization) saturated(now time.Time, busy time.Duration) bool {
 	return !last.at.IsZero() && (busy-last.busy).Seconds() > saturatedShare*now.Sub(last.at).Seconds()
 }
 
+// contention measures the waits of a range's requests.
+type contention struct {
+	at                 time.Time
+	mutexes, conflicts time.Duration
+}
+
+// minContendingProcessors is the number of processors below which no mutex can limit a range, because none is held for
+// a tenth of a request's processor time. Long waits then mean that holders have been preempted.
+const minContendingProcessors = 8
+
+// limits takes the total waits for a range's mutexes and for conflicting requests, and reports whether the mutexes have
+// limited the range since the last call. On average, at least one request must have been waiting for them. Waits for
+// conflicts must have been shorter, because the queue of a hot row also keeps mutexes busy and cannot be divided.
+func (c *contention) limits(now time.Time, mutexes, conflicts time.Duration, node nodeLoad) bool {
+	last := *c
+	*c = contention{now, mutexes, conflicts}
+	if last.at.IsZero() || node.saturated || node.processors < minContendingProcessors {
+		return false
+	}
+	return mutexes-last.mutexes > max(now.Sub(last.at), conflicts-last.conflicts)
+}
+
+// waited returns the total time for which requests have waited for the range's mutexes, and for conflicts.
+func (r *replica) waited() (mutexes, conflicts time.Duration) {
+	mutexes, conflicts = r.locks.Waited()
+	return mutexes + r.reads.mu.Waited() + r.intents.mu.Waited(), conflicts
+}
+
 // processorsSaturated measures the process with u.
 func (s *Server) processorsSaturated(u *utilization, now time.Time) bool {
 	return s.ProcessorTime == nil || u.saturated(now, s.ProcessorTime()/time.Duration(runtime.GOMAXPROCS(0)))
@@ -214,14 +244,18 @@ func (s *Server) processorsSaturated(u *utilization, now time.Time) bool {
 
 // nodeLoad holds the facts about the node that decide whether a split by load helps.
 type nodeLoad struct {
-	hasPeers  bool // see loadCanMove
-	saturated bool // the node's processors are saturated
+	hasPeers   bool // see loadCanMove
+	saturated  bool // the node's processors are saturated
+	processors int
 }
 
 // splitHelps reports whether two ranges could serve more requests than one.
 func (s *Server) splitHelps(r *replica, node nodeLoad, now time.Time) bool {
+	mutexes, conflicts := r.waited()
+	isContended := r.loadSplit.waits.limits(now, mutexes, conflicts, node)
 	// One goroutine at a time processes a range's Raft group and applies its entries.
-	if r.loadSplit.raft.saturated(now, r.raft.ProcessingTime()) && (node.hasPeers || !node.saturated) {
+	isRaftBusy := r.loadSplit.raft.saturated(now, r.raft.ProcessingTime())
+	if isContended || (isRaftBusy && (node.hasPeers || !node.saturated)) {
 		return true
 	}
 	// The parts of a range that one gateway uses would stay together. If every node has all the data, a split moves

@@ -154,6 +154,30 @@ func TestSplitByLoadMustRelieveANode(t *testing.T) {
 	})
 }
 
+func TestOnlyContentionThatASplitRelievesCounts(t *testing.T) {
+	var c contention
+	now, large := time.Unix(1, 0), nodeLoad{processors: 64}
+	for _, step := range []struct {
+		name               string
+		mutexes, conflicts time.Duration
+		node               nodeLoad
+		limits             bool
+	}{
+		{"the first interval", time.Hour, 0, large, false},
+		{"contended mutexes", 3 * time.Second, time.Second, large, true},
+		{"short waits", time.Second / 2, 0, large, false},
+		{"a hot row", 3 * time.Second, 20 * time.Second, large, false},
+		{"a small machine", 3 * time.Second, 0, nodeLoad{processors: 4}, false},
+		{"no idle processors", 3 * time.Second, 0, nodeLoad{processors: 64, saturated: true}, false},
+		{"contended mutexes again", 3 * time.Second, 0, large, true},
+	} {
+		now = now.Add(time.Second)
+		if c.limits(now, c.mutexes+step.mutexes, c.conflicts+step.conflicts, step.node) != step.limits {
+			t.Errorf("%s: limits is not %t", step.name, step.limits)
+		}
+	}
+}
+
 func TestUtilization(t *testing.T) {
 	var u utilization
 	now := time.Unix(1, 0)
