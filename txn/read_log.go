@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // Window is the interval in which the writes of a backdated transaction are missing from its tables, although it comes
@@ -40,10 +41,13 @@ func (w *Window) affects(read kvpb.Span) bool {
 type readLog struct {
 	since      hlc.Timestamp // at or above the reads before the node's start
 	windowsEnd atomic.Int64  // a wall time after all windows, or 0
-	shards     [readLogShards]readLogShard
+	// stripes divides the transactions, and each stripe divides the tables. A window is closed in every stripe.
+	stripes multicore.Striped[readLogStripe]
 }
 
-// These limit a readLog to about 12 MiB. Exceeding one can cause a conflict but cannot hide one.
+type readLogStripe [readLogShards]readLogShard
+
+// These limit a readLogStripe to about 12 MiB. Exceeding one can cause a conflict but cannot hide one.
 const (
 	readLogShards  = 16
 	tablesPerShard = 128
@@ -83,13 +87,16 @@ type closedWindow struct {
 	from, to hlc.Timestamp
 }
 
+// stripeOf returns the stripe of a transaction.
+func (l *readLog) stripeOf(id kvpb.TxnID) *readLogStripe { return l.stripes.At(uint32(id[0])) }
+
 // place returns where the reads of a key are recorded, or nil if it is not in a table.
-func (l *readLog) place(key []byte) (*readLogShard, *tableReads) {
+func (l *readLogStripe) place(key []byte) (*readLogShard, *tableReads) {
 	table, ok := keys.TableOf(key)
 	if !ok {
 		return nil, nil
 	}
-	s := &l.shards[table%readLogShards]
+	s := &l[table%readLogShards]
 	return s, &s.tables[table/readLogShards%tablesPerShard]
 }
 
@@ -177,8 +184,10 @@ func (db *DB) CloseWindow(w Window) bool {
 			n++
 		}
 		w.Spans, rest = rest[:n], rest[n:]
-		if shard, table := db.readLog.place(w.Spans[0].Key); shard == nil || !shard.close(table, w) {
-			return false
+		for stripe := range db.readLog.stripes.All() {
+			if shard, table := stripe.place(w.Spans[0].Key); shard == nil || !shard.close(table, w) {
+				return false
+			}
 		}
 	}
 	return true
@@ -200,7 +209,7 @@ func (t *Txn) logReads(spans []kvpb.Span, at hlc.Timestamp) error {
 // is in a window. Every tracked read and every refresh passes through it.
 func (l *readLog) add(id kvpb.TxnID, spans []kvpb.Span, at hlc.Timestamp) error {
 	for _, span := range spans {
-		shard, table := l.place(span.Key)
+		shard, table := l.stripeOf(id).place(span.Key)
 		if shard == nil {
 			continue
 		}
@@ -232,7 +241,7 @@ func (t *Txn) leaveWindows(ctx context.Context, requests []kvpb.Request) error {
 	readable := at
 	for i := range requests {
 		q := &requests[i]
-		if shard, table := t.db.readLog.place(q.Key); shard != nil {
+		if shard, table := t.db.readLog.stripeOf(t.ID()).place(q.Key); shard != nil {
 			shard.mu.Lock()
 			readable = table.firstReadable(kvpb.Span{Key: q.Key, EndKey: q.EndKey}, readable)
 			shard.mu.Unlock()

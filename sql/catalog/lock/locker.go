@@ -23,7 +23,8 @@ type Locker struct {
 	manager *Manager
 	txn     *txn.Txn
 
-	next, previous *Locker // guarded by Manager.mu
+	stripe         *lockers
+	next, previous *Locker // guarded by stripe.mu
 
 	mu      sync.Mutex
 	entries []entry  // guarded by mu

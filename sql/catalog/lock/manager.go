@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/multicore"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -25,10 +26,17 @@ type Manager struct {
 	// owners numbers the transactions that store fences.
 	owners atomic.Uint64
 
+	running multicore.Striped[lockers]
+
 	mu       sync.Mutex
-	running  *Locker       // guarded by mu; the head of a list
 	released chan struct{} // guarded by mu; closed and replaced when a transaction releases locks
 	waiters  atomic.Int32  // the number of goroutines that wait on released
+}
+
+// lockers is a list of some of the running transactions.
+type lockers struct {
+	mu    sync.Mutex // acquired before Locker.mu
+	first *Locker    // guarded by mu
 }
 
 // NewManager returns the Manager of a process.
@@ -50,68 +58,86 @@ func (m *Manager) Begin(l *Locker, t *txn.Txn) {
 	if invariants.Enabled && l.manager != nil {
 		invariants.Violated("a Locker is used for a second transaction")
 	}
-	l.manager, l.txn = m, t
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	l.next = m.running
-	if m.running != nil {
-		m.running.previous = l
+	stripe := m.running.Local()
+	l.manager, l.txn, l.stripe = m, t, stripe
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	l.next = stripe.first
+	if stripe.first != nil {
+		stripe.first.previous = l
 	}
-	m.running = l
+	stripe.first = l
 }
 
 // remove takes l off the list of running transactions, if it is on it.
 func (m *Manager) remove(l *Locker) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	stripe := l.stripe
+	stripe.mu.Lock()
 	if l.previous != nil {
 		l.previous.next = l.next
-	} else if m.running == l {
-		m.running = l.next
+	} else if stripe.first == l {
+		stripe.first = l.next
 	}
 	if l.next != nil {
 		l.next.previous = l.previous
 	}
 	l.next, l.previous = nil, nil
-	m.signalReleaseLocked()
+	stripe.mu.Unlock()
+	m.signalRelease()
 }
 
-// signalRelease wakes the goroutines in awaitOldVersions after a transaction has released locks.
+// signalRelease wakes the goroutines in awaitOldVersions after a transaction has released locks. One that begins to
+// wait later sees the release.
 func (m *Manager) signalRelease() {
+	if m.waiters.Load() == 0 {
+		return
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.signalReleaseLocked()
+	close(m.released)
+	m.released = make(chan struct{})
 }
 
-func (m *Manager) signalReleaseLocked() {
-	if m.waiters.Load() > 0 {
-		close(m.released)
-		m.released = make(chan struct{})
+// whileNoneBegins calls f while no transaction can begin or end.
+func (m *Manager) whileNoneBegins(f func()) {
+	for stripe := range m.running.All() {
+		stripe.mu.Lock()
 	}
+	defer func() {
+		for stripe := range m.running.All() {
+			stripe.mu.Unlock()
+		}
+	}()
+	f()
 }
 
 // IfIdle calls f and returns true if no transaction is running. None begins until f has returned.
-func (m *Manager) IfIdle(f func()) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.running != nil {
-		return false
-	}
-	f()
-	return true
+func (m *Manager) IfIdle(f func()) (idle bool) {
+	m.whileNoneBegins(func() {
+		for stripe := range m.running.All() {
+			if stripe.first != nil {
+				return
+			}
+		}
+		f()
+		idle = true
+	})
+	return idle
 }
 
 // eachEntry calls visit with every entry of the running transactions, under the mutex of its Locker.
 func (m *Manager) eachEntry(visit func(*Locker, *entry)) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for l := m.running; l != nil; l = l.next {
-		l.mu.Lock()
-		for i := range l.entries {
-			visit(l, &l.entries[i])
+	m.whileNoneBegins(func() {
+		for stripe := range m.running.All() {
+			for l := stripe.first; l != nil; l = l.next {
+				l.mu.Lock()
+				for i := range l.entries {
+					visit(l, &l.entries[i])
+				}
+				l.mu.Unlock()
+			}
 		}
-		l.mu.Unlock()
-	}
+	})
 }
 
 // InUse reports whether a running transaction uses a relation.

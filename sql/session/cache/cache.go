@@ -2,13 +2,15 @@
 package cache
 
 import (
-	"sync"
+	"sync/atomic"
+
+	"github.com/cairndb/cairn/kv/multicore"
 )
 
 // Cache is a map that all sessions of a node share, bounded by the number and the total size of its entries. When it is
 // full, it evicts entries that were not used recently (second-chance eviction). It is safe for concurrent use.
 type Cache[K, V comparable] struct {
-	mu      sync.Mutex // guards the fields below
+	mu      multicore.RWMutex // guards the fields below
 	entries map[K]*cacheEntry[V]
 	bytes   int64
 }
@@ -16,7 +18,7 @@ type Cache[K, V comparable] struct {
 type cacheEntry[V any] struct {
 	value V
 	bytes int64
-	used  bool
+	used  atomic.Bool
 }
 
 const (
@@ -28,12 +30,15 @@ const (
 
 // Get returns the value of a key, or the zero value.
 func (c *Cache[K, V]) Get(key K) (value V) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if e := c.entries[key]; e != nil {
-		value, e.used = e.value, true
+	defer c.mu.RLock().RUnlock()
+	e := c.entries[key]
+	if e == nil {
+		return value
 	}
-	return value
+	if !e.used.Load() { // A store would take the entry out of the caches of all other processors.
+		e.used.Store(true)
+	}
+	return e.value
 }
 
 // Put stores a value, unless it is too large. bytes is the size of the value and its key.
@@ -78,10 +83,9 @@ func (c *Cache[K, V]) evictLocked() {
 			if len(c.entries) <= maxCacheEntries*7/8 && c.bytes <= maxCacheBytes*7/8 {
 				return
 			}
-			if !e.used {
+			if !e.used.Swap(false) {
 				c.removeLocked(key)
 			}
-			e.used = false
 		}
 	}
 }
