@@ -88,6 +88,15 @@ bench.budgets: build ## measure point reads beside a role with 32 heavy queries 
 bench.overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -overload
 
+bench.serial: deps build ## measure the serial stages of reads and writes and write docs/benchmarks/serial.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -serial 120
+
+# MB=20000 CACHE=1024 SECONDS=1800 set the size, and the default needs about 60 GB of disk. SERVER=Cairn or
+# SERVER=PostgreSQL measures only one server, and RESUME=1 only those that have no results of this size.
+bench.sustained: deps build ## write to 20 GB for half an hour beside PostgreSQL and write docs/benchmarks/sustained.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -sustained=$(or $(MB),20000) -cache=$(or $(CACHE),1024) \
+	  -seconds=$(or $(SECONDS),1800) -server='$(SERVER)' $(if $(RESUME),-resume)
+
 bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
 

@@ -88,6 +88,13 @@ func main() {
 	peers := flag.Bool("peers", false, "compare with Galera and Patroni instead, into docs/benchmarks/peers.md")
 	distributed := flag.Float64("distributed-queries", 0,
 		"measure TPC-H at this scale on three nodes instead, into docs/benchmarks/distributed-queries.md")
+	serial := flag.Int("serial", 0, "profile each workload for this many seconds, into docs/benchmarks/serial.md")
+	var sustained sustainedSize
+	flag.IntVar(&sustained.Megabytes, "sustained", 0,
+		"write to a table of this many MB instead, into docs/benchmarks/sustained.md")
+	flag.IntVar(&sustained.CacheMiB, "cache", 1024, "with -sustained: the cache of each server in MiB")
+	flag.IntVar(&sustained.Seconds, "seconds", 1800, "with -sustained: how long the clients write")
+	only := flag.String("server", "", "with -sustained: measure only Cairn or only PostgreSQL")
 	flag.Parse()
 	var run func() error
 	switch {
@@ -99,6 +106,10 @@ func main() {
 		run = func() error { return m.backup(*backup) }
 	case *archive > 0:
 		run = func() error { return m.archive(*archive) }
+	case *serial > 0:
+		run = func() error { return m.serial(*serial) }
+	case sustained.Megabytes > 0:
+		run = func() error { return m.sustained(sustained, *only) }
 	case *peers:
 		run = m.peers
 	case *scaleOut:

@@ -85,13 +85,14 @@ func (o *owner) end() {
 
 // server is a database under test, which consists of one or more processes.
 type server struct {
-	used  time.Time // when it last had work
-	name  string
-	urls  []string                           // one for each node that accepts writes
-	pids  func() []int                       // process IDs, without child processes
-	stop  func() error                       // shuts down the first node cleanly
-	start func() error                       // restarts the first node without waiting for it
-	heap  func() (bytes float64, known bool) // heap size of the first node
+	used      time.Time // when it last had work
+	name      string
+	directory string                             // holds the data of the first node
+	urls      []string                           // one for each node that accepts writes
+	pids      func() []int                       // process IDs, without child processes
+	stop      func() error                       // shuts down the first node cleanly
+	start     func() error                       // restarts the first node without waiting for it
+	heap      func() (bytes float64, known bool) // heap size of the first node
 	// counter returns the sum of a metric over the nodes of Cairn.
 	counter func(name string) float64
 	turn    int
@@ -167,7 +168,7 @@ func startCairn(o *owner, count int, flags ...string) *server {
 		nodes = c.Nodes
 	}
 	s := &server{
-		name: "Cairn", owner: o,
+		name: "Cairn", owner: o, directory: nodes[0].Store,
 		heap: func() (float64, bool) { return nodes[0].Metric("go_memstats_heap_alloc_bytes") },
 	}
 	for _, n := range nodes {
@@ -225,7 +226,7 @@ func startPostgres(o *owner, count int, settings ...string) *server {
 		o.Cleanup(standby.Stop)
 	}
 	s := &server{
-		name: "PostgreSQL", urls: []string{primary.URL}, start: primary.Resume,
+		name: "PostgreSQL", urls: []string{primary.URL}, start: primary.Resume, directory: primary.Directory(),
 		heap: func() (float64, bool) { return 0, false },
 	}
 	s.stop = func() error { primary.Shutdown(); return nil }

@@ -105,7 +105,7 @@ func (s *Server) Copy(settings ...string) (*Server, error) {
 		return nil, err
 	}
 	copied.URL = fmt.Sprintf("postgresql://postgres@/postgres?host=%s&port=%d", copied.dir, copied.port)
-	err = exec.Command("cp", "-Rp", s.data(), copied.data()).Run()
+	err = exec.Command("cp", "-Rp", s.Directory(), copied.Directory()).Run()
 	if err == nil {
 		err = copied.Resume()
 	}
@@ -119,7 +119,7 @@ func (s *Server) Copy(settings ...string) (*Server, error) {
 // initialize runs initdb with the given flags for authentication.
 func (s *Server) initialize(flags ...string) error {
 	return s.run("initdb",
-		append(flags, "-D", s.data(), "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync")...)
+		append(flags, "-D", s.Directory(), "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync")...)
 }
 
 // Standby starts a streaming standby of s with the given name and waits until it is streaming.
@@ -130,7 +130,8 @@ func (s *Server) Standby(name string) (*Server, error) {
 		return nil, err
 	}
 	if err = standby.run(
-		"pg_basebackup", "-D", standby.data(), "-d", source, "-R", "-X", "stream", "--checkpoint=fast", "--no-sync",
+		"pg_basebackup", "-D", standby.Directory(), "-d", source, "-R", "-X", "stream", "--checkpoint=fast",
+		"--no-sync",
 	); err == nil {
 		err = standby.Resume()
 	}
@@ -199,7 +200,8 @@ func HandOver(path string) error {
 // Port returns the port on which the server listens at 127.0.0.1.
 func (s *Server) Port() int { return s.port }
 
-func (s *Server) data() string { return filepath.Join(s.dir, "data") }
+// Directory returns the data directory.
+func (s *Server) Directory() string { return filepath.Join(s.dir, "data") }
 
 // PID returns the process ID of the postmaster, the ancestor of the server's other processes.
 func (s *Server) PID() int { return s.server.Process.Pid }
