@@ -32,8 +32,8 @@ type delegate struct {
 	// input is the rest of the last Input frame, and consumed counts those of the transaction.
 	input    []byte
 	consumed int64
-	// hasAsked is set once the gateway has been told that the delegate waits for the next frame, and mayBeAnswered if it
-	// was told so during COPY. The gateway may then send a frame at any time.
+	// hasAsked is set once the gateway has been told that the delegate waits for the next frame, and mayBeAnswered if
+	// it was told so during COPY. The gateway may then send a frame at any time.
 	hasAsked, mayBeAnswered bool
 	// woken ends a Read.
 	woken chan struct{}
@@ -90,15 +90,16 @@ func (d *delegate) terminate(reason *pgerror.Error) {
 
 // intercept handles the frames that must not wait for the session's goroutine.
 func (d *delegate) intercept(f *forward.Frame) bool {
+	if f.Kind == forward.Input || f.Kind == forward.Cancel {
+		d.isCanceled.Store(f.Kind == forward.Cancel) // for a session that is being opened
+	}
 	switch s := d.session.Load(); f.Kind {
 	case forward.Input:
-		d.isCanceled.Store(false)
 		if s != nil {
 			s.ForgetCancel()
 		}
 	case forward.Cancel:
-		d.isCanceled.Store(true)
-		if s = d.session.Load(); s != nil {
+		if s != nil {
 			s.CancelInput()
 		}
 		return true

@@ -76,7 +76,8 @@ func (r *reader) fill(n int) error {
 		r.begin = 0
 	}
 	if r.readsAhead && len(r.buffer) < keptReadBytes {
-		r.buffer, r.readsAhead = append(r.buffer, make([]byte, min(len(r.buffer), keptReadBytes-len(r.buffer)))...), false
+		more := min(len(r.buffer), keptReadBytes-len(r.buffer))
+		r.buffer, r.readsAhead = append(r.buffer, make([]byte, more)...), false
 	}
 	for r.end < n {
 		if r.end == len(r.buffer) {

@@ -190,8 +190,8 @@ func (s *Session) importState(shared *sharedState, in *forward.State) error {
 		c := &catalog.SequenceChanges{Discarded: q.Discarded, Last: catalog.ID(q.Last)}
 		for _, u := range q.Changed {
 			c.Changed = append(c.Changed, catalog.SequenceUse{
-				ID: catalog.ID(u.ID), Version: catalog.Version(u.Version), Next: u.Next, Left: u.Left, Current: u.Current,
-				Defined: u.Defined,
+				ID: catalog.ID(u.ID), Version: catalog.Version(u.Version), Next: u.Next, Left: u.Left,
+				Current: u.Current, Defined: u.Defined,
 			})
 		}
 		s.kept.Sequences.Import(&shared.sequences, c)

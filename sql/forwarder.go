@@ -27,8 +27,8 @@ const (
 	maxForwardedCost = 100_000
 	// maxWithdrawnTime limits the work that is discarded in order to forward a statement.
 	maxWithdrawnTime = 250 * time.Millisecond
-	// A node gets no transactions for refusalPause after it has refused one, and for overloadPause after it has reported
-	// a queue. A plan keeps its transactions for scatteredPause after one has used the data of several nodes.
+	// A node gets no transactions for refusalPause after it has refused one, and for overloadPause after it has
+	// reported a queue. A plan keeps its transactions for scatteredPause after one has used the data of several nodes.
 	refusalPause, overloadPause, scatteredPause = time.Second, 20 * time.Millisecond, 5 * time.Second
 	// terminationWait is how long a terminated session waits for its delegate to end.
 	terminationWait = time.Second
@@ -150,7 +150,7 @@ func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID
 }
 
 // canMove reports whether the session has only state that travels, and has done nothing that cannot be withdrawn.
-// TestSessionStateIsClassified fails for a new kind of state.
+// TestRetainedStateIsClassified fails for a new kind of state.
 func (f *Forwarder) canMove() bool {
 	s, o, kept := f.s, &f.offer, &f.s.kept
 	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() {
@@ -248,7 +248,8 @@ func (f *Forwarder) describeSession() (*forward.Open, error) {
 // applied. isLast is set if no further one is due before the next Send. After an error the caller must call Lose.
 func (f *Forwarder) Receive() (frame *forward.Frame, isLast bool, err error) {
 	s, t := f.s, &f.turn
-	if frame = f.next(); frame == nil || frame.Kind == forward.Refused {
+	frame = f.next()
+	if frame == nil || frame.Kind == forward.Refused {
 		t.isRefused = frame != nil
 		return nil, false, errLinkBroken
 	}

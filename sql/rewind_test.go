@@ -1,11 +1,13 @@
 package sql
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -56,6 +58,23 @@ func TestSessionStateIsClassified(t *testing.T) {
 	for _, name := range classified {
 		if !slices.Contains(existing, name) {
 			t.Errorf("the field %s does not exist", name)
+		}
+	}
+}
+
+// retainedFields lists what a session keeps between transactions, by the way in which forwarding deals with it. See
+// exportState, Forwarder.canMove and isStranded.
+var retainedFields = map[string]string{
+	"travels":                       "Settings Scope Statements Sequences",
+	"is kept at the gateway":        "Temporary Advisory Notifications",
+	"keeps the session where it is": "Portals Dialect States",
+}
+
+func TestRetainedStateIsClassified(t *testing.T) {
+	classified := strings.Fields(strings.Join(slices.Collect(maps.Values(retainedFields)), " "))
+	for field := range reflect.TypeFor[control.Retained]().Fields() {
+		if !slices.Contains(classified, field.Name) {
+			t.Errorf("a forwarded transaction would lose %s; see docs/design/forwarding.md", field.Name)
 		}
 	}
 }

@@ -32,7 +32,8 @@ func (s *SequenceState) Export(shared *SharedSequences) *SequenceChanges {
 		out.Discarded = out.Discarded || s.cached[id] == nil
 	}
 	for id, r := range s.cached {
-		if use := (SequenceUse{id, r.version, r.next, r.left, r.current, r.defined}); out.Discarded || use != shared.uses[id] {
+		use := SequenceUse{id, r.version, r.next, r.left, r.current, r.defined}
+		if out.Discarded || use != shared.uses[id] {
 			out.Changed = append(out.Changed, use)
 		}
 	}

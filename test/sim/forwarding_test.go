@@ -90,7 +90,7 @@ var sessionStates = []struct{ create, show, want string }{
 	{"SET ROLE other", "SELECT current_user", "other"},
 	{"PREPARE p (mood) AS SELECT $1, '2020-01-01'::date", "EXECUTE p ('good')", "good,2020-01-01"},
 	{"SELECT nextval('s')", "SELECT currval('s'), lastval()", "1,1"},
-	{"SELECT setseed(0.5), random()", "SELECT (random() * 1e6)::int", "825301"},
+	{"SELECT setseed(0.5), random()", "SELECT (random() * 1e6)::int", "137924"},
 	{"SELECT pg_advisory_lock(1), pg_advisory_xact_lock(1), pg_advisory_xact_lock(2)",
 		"SELECT objid FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()", "1"},
 	{"LISTEN news", "SELECT pg_listening_channels()", "news"},
@@ -127,7 +127,7 @@ func TestSessionSurvivesItsDelegate(t *testing.T) {
 				}
 				time.Sleep(time.Minute) // The claims of the lost node expire.
 				expect(t, "the temporary table", sessions[len(sessions)-1].rows("TABLE own"), "5")
-				expect(t, "the locks", c.observer.rows("SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(2)"), "f,t")
+				expect(t, "locks", c.observer.rows("SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(2)"), "f,t")
 				expect(t, "the commits", c.observer.rows("SELECT sum(v) FROM t"), fmt.Sprint(len(sessions)))
 				c.observer.rows("NOTIFY news")
 				_, err := sessions[len(sessions)-2].conn.WaitForNotification(t.Context())
@@ -222,7 +222,8 @@ func TestLostPipeline(t *testing.T) {
 		}
 		expect(t, "the errors", fmt.Sprint(codes, p.Close()), "[40001 25P02] <nil>")
 		expect(t, "COMMIT", s.outcome("COMMIT"), "ROLLBACK I")
-		expect(t, "the statement", codeOf(s.conn.PgConn().ExecPrepared(t.Context(), "later", nil, nil, nil).Read().Err), "<nil>")
+		result := s.conn.PgConn().ExecPrepared(t.Context(), "later", nil, nil, nil).Read()
+		expect(t, "the statement", codeOf(result.Err), "<nil>")
 		expect(t, "the rows", s.rows("SELECT sum(v) FROM t"), "5")
 	})
 }

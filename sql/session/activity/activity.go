@@ -215,7 +215,8 @@ func (a *Activity) CancelStatement() {
 func (a *Activity) CancelInput() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.owesCancel = !a.running; a.running {
+	a.owesCancel = !a.running
+	if a.running {
 		a.cancel(client.ErrUserRequest)
 	}
 }

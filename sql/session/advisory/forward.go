@@ -71,7 +71,9 @@ func (a *Locks) Forget() {
 
 // Serve makes a delegate's call of the kind Lock, Unlock or ConfirmLocks. It returns the errors of Acquire.
 func (a *Locks) Serve(ctx context.Context, c *forward.Call, r *forward.Result) error {
-	lock := catalog.AdvisoryLock{Database: catalog.ID(c.Database), Form: byte(c.Form), Number: c.Number, Shared: c.Shared}
+	lock := catalog.AdvisoryLock{
+		Database: catalog.ID(c.Database), Form: byte(c.Form), Number: c.Number, Shared: c.Shared,
+	}
 	switch c.Kind {
 	case forward.Unlock:
 		a.add(ctx, lock, c.ForTransaction, -c.Count)

@@ -85,7 +85,8 @@ func (a *Auditor) write(kind audit.Kind, attributes []any) error {
 	}
 	encoded, err := json.Marshal(attributes)
 	if err == nil {
-		_, err = a.Gateway(context.Background(), &forward.Call{Kind: forward.Audit, Name: string(kind), Attributes: encoded})
+		c := &forward.Call{Kind: forward.Audit, Name: string(kind), Attributes: encoded}
+		_, err = a.Gateway(context.Background(), c)
 	}
 	if pgerror.Code(err) == pgerror.ConnectionFailure { // The record may be that of a commit, so it must be somewhere.
 		return a.Log.Record(kind, attributes...)

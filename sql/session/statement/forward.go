@@ -171,12 +171,13 @@ func (ss *Set) resolve(list []forward.Column) (_ []*types.T, err error) {
 	}
 	out := make([]*types.T, len(list))
 	for i, c := range list {
-		var isBuiltIn bool
-		if out[i], isBuiltIn = types.ByOID(types.OID(c.Type)); !isBuiltIn && c.Type != 0 {
-			if out[i], err = ss.ResolveType(types.OID(c.Type)); err != nil {
+		t, isBuiltIn := types.ByOID(types.OID(c.Type))
+		if !isBuiltIn && c.Type != 0 {
+			if t, err = ss.ResolveType(types.OID(c.Type)); err != nil {
 				return nil, err
 			}
 		}
+		out[i] = t
 	}
 	return out, nil
 }
