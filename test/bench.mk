@@ -1,6 +1,6 @@
 # The benchmarks. `make bench NAME=x` runs the rule bench.x.
 
-bench.reliability bench.round-trips: export CAIRN_TIER := long
+bench.reliability: export CAIRN_TIER := long
 bench.reliability: ## simulate, then write docs/benchmarks/reliability.md and its chart
 	@rm -f bin/simulation.jsonl && mkdir -p bin
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -tags invariants -run 'TestScenarios|TestFailover' ./test/sim
@@ -79,8 +79,8 @@ bench.peers: deps build ## compare with Galera's throughput and Patroni's failov
 bench.distributed-queries: build ## run TPC-H's joins on three nodes and write docs/benchmarks/distributed-queries.md (SCALE=1)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -distributed-queries $(or $(SCALE),1)
 
-bench.round-trips: ## simulate network delays and write docs/benchmarks/round-trips.md
-	CAIRN_SIM_PAGE=$(CURDIR)/docs/benchmarks/round-trips.md $(GO) test -count=1 -run TestRoundTrips ./test/sim
+bench.round-trips: deps build ## count round trips beside PostgreSQL and write docs/benchmarks/round-trips.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -round-trips
 
 bench.budgets: build ## measure point reads beside a role with 32 heavy queries and write docs/benchmarks/budgets.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -budgets

@@ -85,6 +85,7 @@ func main() {
 	archive := flag.Int("archive", 0,
 		"measure archiving in phases of this many seconds, into docs/benchmarks/archive.md")
 	scaleOut := flag.Bool("scale-out", false, "measure 3, 5 and 9 nodes instead, into docs/benchmarks/scale-out.md")
+	roundTrips := flag.Bool("round-trips", false, "count round trips instead, into docs/benchmarks/round-trips.md")
 	peers := flag.Bool("peers", false, "compare with Galera and Patroni instead, into docs/benchmarks/peers.md")
 	distributed := flag.Float64("distributed-queries", 0,
 		"measure TPC-H at this scale on three nodes instead, into docs/benchmarks/distributed-queries.md")
@@ -110,6 +111,8 @@ func main() {
 		run = func() error { return m.serial(*serial) }
 	case sustained.Megabytes > 0:
 		run = func() error { return m.sustained(sustained, *only) }
+	case *roundTrips:
+		run = m.roundTrips
 	case *peers:
 		run = m.peers
 	case *scaleOut:

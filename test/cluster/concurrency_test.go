@@ -50,7 +50,7 @@ func TestRandomConcurrency(t *testing.T) {
 	seed := tier.Seed(t)
 	t.Logf("to repeat: make random NAME=concurrency SEED=%d DURATION=%s", seed, *concurrencyFor)
 	offsets := []string{"0s", "150ms", "-150ms"}
-	c := startCluster(t, len(offsets), func(*Node) []string {
+	c := StartClusterWith(t, len(offsets), func(*Node) []string {
 		offset := offsets[0]
 		offsets = offsets[1:]
 		return []string{"--clock-offset=" + offset}

@@ -204,7 +204,7 @@ func TestDrainCommand(t *testing.T) {
 func TestLocalitiesSpreadReplicas(t *testing.T) {
 	t.Parallel()
 	zone := 0
-	c := startCluster(t, 4, func(*Node) []string {
+	c := StartClusterWith(t, 4, func(*Node) []string {
 		zone++
 		return []string{fmt.Sprintf("--locality=region=eu,zone=%d", min(zone, 3))}
 	})

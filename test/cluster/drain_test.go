@@ -91,7 +91,7 @@ func TestDrainTimeoutSparesOtherNodes(t *testing.T) {
 func TestDrainTransfersLeasesThatArriveLate(t *testing.T) {
 	t.Parallel()
 	zone := 0
-	c := startCluster(t, 3, func(*Node) []string {
+	c := StartClusterWith(t, 3, func(*Node) []string {
 		zone++
 		return []string{"--locality=zone=" + strconv.Itoa(zone)}
 	})

@@ -164,11 +164,11 @@ func (n *Node) startSingle(t Owner, flags ...string) *Node {
 // StartCluster starts and initializes a cluster of count nodes.
 func StartCluster(t Owner, count int, flags ...string) *Cluster {
 	t.Helper()
-	return startCluster(t, count, func(*Node) []string { return flags })
+	return StartClusterWith(t, count, func(*Node) []string { return flags })
 }
 
-// startCluster is StartCluster with flags for each node.
-func startCluster(t Owner, count int, flags func(*Node) []string) *Cluster {
+// StartClusterWith is StartCluster with flags for each node.
+func StartClusterWith(t Owner, count int, flags func(*Node) []string) *Cluster {
 	t.Helper()
 	c := &Cluster{}
 	for range count {

@@ -22,7 +22,7 @@ var (
 // nodes do not retry and must see no error. pgbench's own scripts use READ COMMITTED, so that contention alone
 // cannot cause one.
 func TestRollingRestartUnderPgbench(t *testing.T) {
-	c := startCluster(t, 3, func(n *Node) []string {
+	c := StartClusterWith(t, 3, func(n *Node) []string {
 		if *rollingFrom != "" {
 			n.binary = *rollingFrom
 		}

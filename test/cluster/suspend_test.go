@@ -124,7 +124,7 @@ func (p *proxy) copy(to, from net.Conn) {
 func TestClientsGoOnWhenANodeCantBeReached(t *testing.T) {
 	t.Parallel()
 	var proxies []*proxy
-	c := startCluster(t, 3, func(n *Node) []string {
+	c := StartClusterWith(t, 3, func(n *Node) []string {
 		proxies = append(proxies, startProxy(t, n.RPC))
 		return []string{"--advertise-rpc=" + proxies[len(proxies)-1].address}
 	})

@@ -21,7 +21,7 @@ func TestRollingUpgrade(t *testing.T) {
 		n.binary, n.within = cmp.Or(*rollingFrom, Binary(t)), nil
 		return nil
 	}
-	c := startCluster(t, 3, old)
+	c := StartClusterWith(t, 3, old)
 	first, second := c.Nodes[0], c.Nodes[1]
 	c.createNumbered(t)
 	first.expect(t, true, nil, "setting", "set", "hold_version", "on")

@@ -124,7 +124,12 @@ func (s *Server) initialize(flags ...string) error {
 
 // Standby starts a streaming standby of s with the given name and waits until it is streaming.
 func (s *Server) Standby(name string) (*Server, error) {
-	source := fmt.Sprintf("host=127.0.0.1 port=%d user=postgres application_name=%s", s.port, name)
+	return s.StandbyThrough(strconv.Itoa(s.port), name)
+}
+
+// StandbyThrough is Standby for one that connects to s through another port, such as that of a proxy.
+func (s *Server) StandbyThrough(port, name string) (*Server, error) {
+	source := fmt.Sprintf("host=127.0.0.1 port=%s user=postgres application_name=%s", port, name)
 	standby, err := newServer(Major, []string{"primary_conninfo=" + source})
 	if err != nil {
 		return nil, err
