@@ -10,11 +10,17 @@ import (
 )
 
 func TestBrokenRules(t *testing.T) {
-	faultinject.Break(faultinject.LoggedSplitsAreApplied)
 	defer faultinject.Keep()
-	synctest.Test(t, func(t *testing.T) {
-		if keepsLoggedSplit(t) {
-			t.Error("the test does not detect a skipped split")
-		}
-	})
+	for rule, holds := range map[faultinject.Rule]func(*testing.T) bool{
+		faultinject.LoggedSplitsAreApplied:       keepsLoggedSplit,
+		faultinject.SplitsAndMergesSuspendBounds: suspendsBound,
+		faultinject.RestartedClocksWait:          outlastsEarlierClock,
+	} {
+		faultinject.Break(rule)
+		synctest.Test(t, func(t *testing.T) {
+			if holds(t) {
+				t.Errorf("%s: the test does not detect a violation", rule)
+			}
+		})
+	}
 }

@@ -37,6 +37,8 @@ type leaseholderState struct {
 	turnTerm uint64
 	// handover is the state that came with the current lease. It is nil if there was none or it has been taken.
 	handover atomic.Pointer[handoverState]
+	// split is nil until the replica has prepared a split. See commit_bound.go.
+	split atomic.Pointer[proposedSplit]
 }
 
 // Lease returns this replica's view of the lease at now. If another replica holds the lease, the state is only a hint

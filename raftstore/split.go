@@ -23,6 +23,7 @@ func (r *Replica) NewSplit(
 	if !d.Contains(key) || string(key) == string(d.Start) || string(key) != string(keys.Address(key)) {
 		return nil, fmt.Errorf("range %d cannot be split at %x: its bounds are [%x, %x)", r.id, key, d.Start, d.End)
 	}
+	r.leasing.split.Store(&proposedSplit{d.Generation, r.view.Load().lease.Sequence})
 	left := *d
 	left.End = key
 	left.Generation++

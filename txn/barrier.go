@@ -1,11 +1,17 @@
 package txn
 
 import (
+	"bytes"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -17,14 +23,28 @@ import (
 // own past all answers. Every acknowledged commit lies below the clock of the leaseholder that evaluated it, and so
 // below the new snapshot. This is a fact about timestamps and not about nodes, so it stays true when leases move. If a
 // node does not answer, the gateway waits for the maximum clock offset instead, which has the same effect.
+//
+// A snapshot needs fewer clocks than that. The gateway does not wait for the slowest node, because two replicas know
+// each commit. It asks no node if it holds the leases of all keys that the snapshot may read.
+// test/sim/models/barrier.pml is the model of both shortcuts.
 
-// ClockPeers returns the other nodes whose clocks, together with this node's, bound all acknowledged commits. complete
-// is false if no such set is known to be alive.
-type ClockPeers func() (peers []kv.Sender, complete bool)
+// ClockPeers are the other nodes whose clocks, together with this node's, bound all acknowledged commits.
+type ClockPeers struct {
+	Nodes map[string]kv.Sender // by address
+	// Complete is false if no such set is known to be alive. HasSpare is set if any one of the nodes can be left out.
+	Complete, HasSpare bool
+}
 
 // barrier lets concurrent transactions share their requests for the other nodes' clocks. At most one round of requests
 // is under way. A transaction joins the next one, because the current one may have begun before it did.
 type barrier struct {
+	db *DB
+	// sparesFrom is the physical time from which a round may leave out a node, or 0 if it never may. Until then, this
+	// node's clock can be below the commits that its replicas had received before a restart.
+	sparesFrom int64
+	// asking has, by address, a token for the request that is under way. Only the running round uses the map.
+	asking map[string]chan struct{}
+
 	mu      sync.Mutex
 	next    *barrierRound // guarded by mu; nil if no transaction waits for another round
 	running bool          // guarded by mu
@@ -32,7 +52,7 @@ type barrier struct {
 }
 
 type barrierRound struct {
-	// passed is closed when all peers have answered. It stays open if one does not.
+	// passed is closed when enough peers have answered. It stays open otherwise.
 	passed chan struct{}
 }
 
@@ -41,16 +61,34 @@ func (db *DB) alone() bool {
 	if db.config.ClockPeers == nil {
 		return false
 	}
-	peers, complete := db.config.ClockPeers()
-	return complete && len(peers) == 0
+	peers := db.config.ClockPeers()
+	return peers.Complete && len(peers.Nodes) == 0
+}
+
+// boundsCommits reports whether this node's leases show that its clock is above all acknowledged commits on some spans.
+// Nil stands for all keys.
+func (db *DB) boundsCommits(spans []kvpb.Span) bool {
+	return db.config.BoundsCommits != nil && db.config.BoundsCommits(spans)
 }
 
 // PassBarrier returns when the node's clock is above the timestamps of all commits that were acknowledged before the
-// call. That takes one round trip to the other nodes, and at most the maximum clock offset. It fails only if ctx ends.
-func (db *DB) PassBarrier(ctx context.Context) error {
-	clock := db.config.Clock
+// call, and above the clocks of all healthy nodes. That takes one round trip to the farthest of them, and at most the
+// maximum clock offset. It fails only if ctx ends.
+func (db *DB) PassBarrier(ctx context.Context) error { return db.allClocks.pass(ctx) }
+
+// CoverCommits returns when the node's clock is above the timestamps of all commits that were acknowledged before the
+// call. It does not move the snapshot. It fails only if ctx ends.
+func (t *Txn) CoverCommits(ctx context.Context) error {
+	if t.db.boundsCommits(nil) {
+		return nil
+	}
+	return t.db.mostClocks.pass(ctx)
+}
+
+func (b *barrier) pass(ctx context.Context) error {
+	clock := b.db.config.Clock
 	limit := clock.PhysicalNow() + int64(clock.MaxOffset())
-	round := db.joinRound()
+	round := b.joinRound()
 	for left := clock.MaxOffset(); left > 0; left = time.Duration(limit - clock.PhysicalNow()) {
 		timer := time.NewTimer(left)
 		select {
@@ -66,11 +104,7 @@ func (db *DB) PassBarrier(ctx context.Context) error {
 	return nil
 }
 
-// PassBarrier calls DB.PassBarrier. It does not move the snapshot. It fails only if ctx ends.
-func (t *Txn) PassBarrier(ctx context.Context) error { return t.db.PassBarrier(ctx) }
-
-func (db *DB) joinRound() *barrierRound {
-	b := &db.barrier
+func (b *barrier) joinRound() *barrierRound {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.next == nil {
@@ -78,14 +112,13 @@ func (db *DB) joinRound() *barrierRound {
 	}
 	if !b.running {
 		b.running = true
-		b.rounds.Go(db.runRounds)
+		b.rounds.Go(b.runRounds)
 	}
 	return b.next
 }
 
 // runRounds runs rounds for as long as transactions wait for one.
-func (db *DB) runRounds() {
-	b := &db.barrier
+func (b *barrier) runRounds() {
 	for {
 		b.mu.Lock()
 		round := b.next
@@ -94,36 +127,63 @@ func (db *DB) runRounds() {
 		if round == nil {
 			return
 		}
-		if db.readClocks() {
+		if b.readClocks() {
 			close(round.passed)
 		}
 	}
 }
 
-// readClocks moves the node's clock past those of its peers, and reports whether all of them have answered.
-func (db *DB) readClocks() bool {
-	if db.config.ClockPeers == nil {
+// readClocks moves the node's clock past those of its peers, and reports whether enough of them have answered.
+func (b *barrier) readClocks() bool {
+	config := &b.db.config
+	if config.ClockPeers == nil {
 		return false
 	}
-	peers, complete := db.config.ClockPeers()
-	if !complete {
+	peers := config.ClockPeers()
+	if !peers.Complete {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(db.resolver.ctx, db.config.Clock.MaxOffset())
-	defer cancel()
-	answers := make(chan bool, len(peers))
-	for _, peer := range peers {
-		db.barrier.rounds.Go(func() {
-			// An empty batch serves as the request, because a node of any software version answers it with its clock
-			// reading.
-			response, err := peer.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: db.config.Node}})
-			answers <- err == nil && db.config.Clock.Update(response.Now) == nil
+	needed := len(peers.Nodes)
+	if peers.HasSpare && b.sparesFrom != 0 && b.sparesFrom < config.Clock.PhysicalNow() {
+		needed--
+		if faultinject.Broken(faultinject.BarriersSpareOneNode) {
+			needed = 0
+		}
+	}
+	maps.DeleteFunc(b.asking, func(address string, _ chan struct{}) bool { return peers.Nodes[address] == nil })
+	answers, over := make(chan bool, len(peers.Nodes)), make(chan struct{})
+	defer close(over)
+	for address, peer := range peers.Nodes {
+		if b.asking[address] == nil {
+			b.asking[address] = make(chan struct{}, 1)
+		}
+		// A request may outlast its round, because canceling it would close its connection. A slow node gets the next
+		// one only afterwards.
+		asking := b.asking[address]
+		b.rounds.Go(func() {
+			select {
+			case asking <- struct{}{}:
+				answers <- b.db.readClock(peer)
+				<-asking
+			case <-over:
+			}
 		})
 	}
-	for range peers {
-		complete = <-answers && complete
+	for pending := len(peers.Nodes); needed > 0 && pending >= needed; pending-- {
+		if <-answers {
+			needed--
+		}
 	}
-	return complete
+	return needed == 0
+}
+
+// readClock moves the node's clock past that of a peer, and reports whether the peer has answered.
+func (db *DB) readClock(peer kv.Sender) bool {
+	ctx, cancel := context.WithTimeout(db.resolver.ctx, db.config.Clock.MaxOffset())
+	defer cancel()
+	// An empty batch serves as the request, because a node of any software version answers it with its clock reading.
+	response, err := peer.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: db.config.Node}})
+	return err == nil && db.config.Clock.Update(response.Now) == nil
 }
 
 // HasNoUncertainty reports whether the current snapshot has no uncertainty interval.
@@ -158,7 +218,7 @@ func (t *Txn) RemoveUncertainty(ctx context.Context) error {
 	if t.HasNoUncertainty() || t.RemoveUncertaintyIfAlone() {
 		return nil
 	}
-	if err := t.db.PassBarrier(ctx); err != nil {
+	if err := t.CoverCommits(ctx); err != nil {
 		return err
 	}
 	if err := t.refreshTo(ctx, t.db.config.Clock.Now()); err != nil {
@@ -185,4 +245,58 @@ func (t *Txn) endUncertainty() {
 	c := t.changeLocked()
 	c.UncertaintyLimit = c.ReadTimestamp
 	t.certain = t.options.Isolation == kvpb.ReadCommitted
+}
+
+// certainSpans are spans whose acknowledged commits all lay below a timestamp when a ReadCommitted statement began.
+type certainSpans struct {
+	spans []kvpb.Span
+	at    hlc.Timestamp
+}
+
+// RemoveUncertaintyIn is RemoveUncertainty for the reads of a ReadCommitted statement within some spans of addresses.
+// Its other reads may keep their uncertainty interval. It sends no request, and returns false unless this node holds
+// the leases of the spans and nothing depends on the snapshot yet. The caller must not modify the spans afterwards.
+func (t *Txn) RemoveUncertaintyIn(spans []kvpb.Span) bool {
+	if invariants.Enabled && t.options.Isolation != kvpb.ReadCommitted {
+		invariants.Violated("later statements could read the snapshot outside of its certain spans")
+	}
+	if t.HasNoUncertainty() || t.RemoveUncertaintyIfAlone() {
+		return true
+	}
+	if len(spans) == 0 || !t.CanTakeSnapshot() {
+		return false
+	}
+	everywhere := t.db.boundsCommits(nil)
+	if !everywhere && !t.db.boundsCommits(spans) {
+		return false
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.certain = everywhere
+	t.renewLocked()
+	if !everywhere {
+		t.certainIn = certainSpans{spans, t.txn.ReadTimestamp}
+	}
+	return true
+}
+
+// stateFor returns the state with which to send some requests. That is c without its uncertainty interval if they all
+// lie within the spans, and otherwise c itself.
+func (s *certainSpans) stateFor(c *kvpb.Transaction, requests []kvpb.Request) *kvpb.Transaction {
+	if s.spans == nil || c.ReadTimestamp.Less(s.at) {
+		return c
+	}
+	for i := range requests {
+		q := &requests[i]
+		contains := func(span kvpb.Span) bool {
+			return bytes.Compare(span.Key, q.Key) <= 0 && bytes.Compare(q.Key, span.EndKey) < 0 &&
+				bytes.Compare(q.EndKey, span.EndKey) <= 0
+		}
+		if !slices.ContainsFunc(s.spans, contains) {
+			return c
+		}
+	}
+	certain := *c
+	certain.UncertaintyLimit = certain.ReadTimestamp
+	return &certain
 }

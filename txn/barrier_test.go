@@ -30,22 +30,30 @@ func (p peerClock) Send(ctx context.Context, _ *kvpb.BatchRequest) (*kvpb.BatchR
 }
 
 // TestClockBarrier checks that a certain snapshot lies above the clock of the fastest node, whether or not that node
-// answers, and that only a missing answer costs a wait. Time is virtual.
+// answers, and that only a missing answer costs a wait. A node that can be left out has told the other its clock. Time
+// is virtual.
 func TestClockBarrier(t *testing.T) {
 	const maxOffset = 500 * time.Millisecond
 	for name, c := range map[string]struct {
-		silent, complete bool
-		wait             time.Duration
+		silent, complete, hasSpare bool
+		uptime, wait               time.Duration
 	}{
 		"all nodes answer":       {complete: true},
-		"a node is silent":       {silent: true, complete: true, wait: maxOffset},
+		"a node is silent":       {silent: true, complete: true, uptime: time.Second, wait: maxOffset},
 		"too many nodes are out": {wait: maxOffset},
+		"a node is left out":     {silent: true, complete: true, hasSpare: true, uptime: time.Second},
+		"this node has started":  {silent: true, complete: true, hasSpare: true, wait: maxOffset},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fastest := peerClock{ahead: 400 * time.Millisecond, silent: c.silent}
+				fastest, other := peerClock{ahead: 400 * time.Millisecond, silent: c.silent}, peerClock{}
+				if c.hasSpare && c.uptime > 0 {
+					other.ahead = fastest.ahead
+				}
+				peers := ClockPeers{map[string]kv.Sender{"a": other, "b": fastest}, c.complete, c.hasSpare}
 				db := NewDB(Config{Clock: hlc.NewClock(hlc.SystemClock, maxOffset), Node: 1,
-					ClockPeers: func() ([]kv.Sender, bool) { return []kv.Sender{peerClock{}, fastest}, c.complete }})
+					ClockPeers: func() ClockPeers { return peers }})
+				time.Sleep(c.uptime)
 				defer db.Close()
 				began, acknowledged := time.Now(), fastest.now()
 				x := db.Begin(Options{})

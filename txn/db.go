@@ -25,8 +25,10 @@ type Config struct {
 	Logger *slog.Logger // may be nil
 	// Version is the active cluster version. If it is nil, the cluster has this binary's version.
 	Version *version.Cluster
-	// ClockPeers are asked by the clock barrier. If it is nil, the barrier always waits.
-	ClockPeers ClockPeers
+	// ClockPeers returns the nodes that the clock barrier asks. If it is nil, the barrier always waits.
+	ClockPeers func() ClockPeers
+	// BoundsCommits is the method of the node's raftstore.Store. It may be nil.
+	BoundsCommits func([]kvpb.Span) bool
 	// OnCommit receives the duration and the outcome of each attempt to commit writes, and OnRestart is called for each
 	// Txn.Restart. They may be nil and must not block.
 	OnCommit  func(time.Duration, error)
@@ -49,9 +51,10 @@ type DB struct {
 	config     Config
 	heartbeats heartbeats
 	resolver   resolver
-	barrier    barrier
 	readLog    readLog
 	flushes    sync.WaitGroup // the background flushes of all transactions
+	// allClocks serves PassBarrier, and mostClocks serves CoverCommits.
+	allClocks, mostClocks barrier
 	// buffered is the sum of Txn.counted.
 	buffered atomic.Int64
 	// largeBuffer is the transaction whose write buffer may exceed BufferBytes, or nil.
@@ -71,6 +74,10 @@ func NewDB(c Config) *DB {
 	}
 	db := &DB{config: c}
 	db.readLog.since = c.Clock.Now()
+	for _, b := range []*barrier{&db.allClocks, &db.mostClocks} {
+		b.db, b.asking = db, map[string]chan struct{}{}
+	}
+	db.mostClocks.sparesFrom = c.Clock.PhysicalNow() + int64(c.Clock.MaxOffset())
 	db.heartbeats.start(db)
 	db.resolver.start(db)
 	return db
@@ -82,7 +89,8 @@ func (db *DB) Close() {
 	db.heartbeats.stop()
 	db.resolver.stop()
 	db.flushes.Wait()
-	db.barrier.rounds.Wait()
+	db.allClocks.rounds.Wait()
+	db.mostClocks.rounds.Wait()
 }
 
 // Clock returns the node's clock.

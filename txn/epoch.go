@@ -66,6 +66,8 @@ type epoch struct {
 	// certain is set once the client's current ReadCommitted statement has passed the clock barrier. The snapshots of
 	// its later steps then need no uncertainty interval either.
 	certain bool
+	// certainIn is the same for only some keys. See RemoveUncertaintyIn.
+	certainIn certainSpans
 
 	lockLog       lockLog
 	lastIntentSeq int32 // the sequence number of the last intent

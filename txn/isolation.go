@@ -352,7 +352,7 @@ func (t *Txn) BeginStatement() {
 	}
 	t.begun++
 	if t.options.Isolation == kvpb.ReadCommitted {
-		t.certain = false
+		t.certain, t.certainIn = false, certainSpans{}
 		t.nextSnapshotLocked()
 	} else if t.begun == 1 && !t.sent && !t.pinned {
 		t.renewLocked()

@@ -69,7 +69,7 @@ func (t *Txn) sendWithRefresh(
 		if invariants.Enabled {
 			t.assertTimestampsLocked()
 		}
-		b.Txn = t.txn
+		b.Txn = t.certainIn.stateFor(t.txn, b.Requests)
 		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
 		b.CanForwardReadTimestamp = t.hasNoReadsLocked() && t.inFlight == 0 && !t.hasIntents &&
 			t.options.AsOf.IsEmpty()

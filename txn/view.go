@@ -78,7 +78,7 @@ func (t *Txn) ViewOfAllWrites() View {
 // check. A serializable transaction keeps its snapshot, because its commit validates the reads.
 //
 // The snapshot has no uncertainty interval, so reading it never fails. It contains the commits of all earlier holders
-// of the transaction's locks. After PassBarrier, it contains all acknowledged commits.
+// of the transaction's locks. After CoverCommits, it contains all acknowledged commits.
 func (t *Txn) AtPresent(view View) View {
 	view.forCheck = true
 	if !t.options.Isolation.IsWeak() {
@@ -141,8 +141,8 @@ func (t *Txn) exchangeAt(
 		c := *t.txn
 		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
+		b.Txn, b.Gateway = t.certainIn.stateFor(&c, b.Requests), t.db.config.Node
 		t.mu.Unlock()
-		b.Txn, b.Gateway = &c, t.db.config.Node
 		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
 			spans := readSpans(b.Requests, response.Responses, b.Mode == kvpb.ModeCoarse)

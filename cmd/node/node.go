@@ -427,13 +427,14 @@ func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 	return n.tracer.Outgoing(timedSender{n, address}), true
 }
 
-// clockPeers implements txn.ClockPeers.
-func (n *Node) clockPeers() (peers []kv.Sender, complete bool) {
-	addresses, complete := n.directory.ClockPeers(n.dialer.IsUnresponsive)
-	for _, address := range addresses {
-		peers = append(peers, n.tracer.Outgoing(n.dialer.Sender(address)))
+// clockPeers implements txn.Config.ClockPeers.
+func (n *Node) clockPeers() txn.ClockPeers {
+	known := n.directory.ClockPeers(n.dialer.IsUnresponsive)
+	peers := txn.ClockPeers{Nodes: map[string]kv.Sender{}, Complete: known.Complete, HasSpare: known.HasSpare}
+	for _, address := range known.Addresses {
+		peers.Nodes[address] = n.tracer.Outgoing(n.dialer.Sender(address))
 	}
-	return peers, complete
+	return peers
 }
 
 // startSQL waits until the cluster's ranges are available and then starts the SQL layer.
@@ -445,7 +446,8 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}
 	transactions := txn.Config{
 		Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger, Version: n.version,
-		ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart,
+		ClockPeers: n.clockPeers, BoundsCommits: n.kv.BoundsCommits,
+		OnCommit: n.timings.commit, OnRestart: n.timings.restart,
 		OnDistributedCommit: n.timings.distributedCommit,
 		LargeBufferBytes:    int(min(n.config.MaxSQLMemory.Resolve()/32, 64<<20)),
 	}

@@ -163,6 +163,9 @@ type Directory struct {
 	stores     map[kvpb.StoreID]kvpb.NodeID // guarded by mu
 	firstRange *kvpb.RangeDescriptor        // guarded by mu; immutable once set
 	state      *State                       // guarded by mu; immutable once set
+	// lowered is when the replication factor last changed from factorBefore to 1. Both are guarded by mu.
+	lowered      time.Time
+	factorBefore int
 }
 
 // NewDirectory returns the directory of a node. now must not run backwards.
@@ -274,6 +277,10 @@ func (d *Directory) LearnState(s *State) bool {
 	if s == nil || s.Generation <= d.state.Generation {
 		return false
 	}
+	before := d.state.Settings.ReplicationFactor
+	if s.Settings.ReplicationFactor == 1 && before != 1 && d.state.Generation > 0 {
+		d.lowered, d.factorBefore = d.now(), before
+	}
 	d.state = s
 	return true
 }
@@ -356,24 +363,37 @@ func (d *Directory) Nodes() []Status {
 	return all
 }
 
-// ClockPeers returns the RPC addresses of the other nodes that are alive. complete reports whether their clocks,
-// together with this node's, bound the timestamps of all acknowledged commits.
+// ClockPeers describes the other nodes whose clocks, together with this node's, bound all acknowledged commits.
+type ClockPeers struct {
+	Addresses []string // for RPCs
+	// Complete is false if no such set of nodes is known to be alive.
+	Complete bool
+	// HasSpare is set if any one of the nodes can be left out.
+	HasSpare bool
+}
+
+// ClockPeers returns the other nodes that are alive.
 //
-// That holds if no member is missing. It also holds if one is missing and ranges have at least three replicas: a commit
-// is acknowledged only after a second replica has received it, and Raft messages carry the sender's clock. For the same
-// reason, one node that is slow or unresponsive is left out if no other is missing.
-func (d *Directory) ClockPeers(unresponsive func(address string) bool) (addresses []string, complete bool) {
+// They are complete if no member is missing. They are also complete if one is missing and ranges have at least three
+// replicas: a commit is acknowledged only after a second replica has received it, and Raft messages carry the sender's
+// clock. For the same reason, one node that is slow or unresponsive is left out if no other is missing, and otherwise
+// the caller may leave out any one.
+func (d *Directory) ClockPeers(unresponsive func(address string) bool) ClockPeers {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now, missing, spared := d.now(), 0, -1
+	var addresses []string
+	now, missing, spared, allReplicate := d.now(), 0, -1, true
 	for id, e := range d.peers {
 		switch {
 		case d.state.Membership(id) == Decommissioned:
 		case d.statusLocked(e, now).Live:
 			slow := (e.node.Condition == kvpb.SlowProcessor && spared < 0) || unresponsive(e.node.RPCAddress)
-			if slow && !slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.Unreplicated }) {
+			commitsAlone := slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.Unreplicated })
+			if slow && !commitsAlone {
 				spared = len(addresses)
 			}
+			hasReported := slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.At != 0 })
+			allReplicate = allReplicate && hasReported && !commitsAlone
 			addresses = append(addresses, e.node.RPCAddress)
 		default:
 			missing++
@@ -385,10 +405,25 @@ func (d *Directory) ClockPeers(unresponsive func(address string) bool) (addresse
 		}
 	}
 	replicated := len(addresses) > 0 && d.state.Settings.ReplicationFactor != 1
-	if missing == 0 && spared >= 0 && replicated && len(addresses) > 1 {
-		return slices.Delete(addresses, spared, spared+1), true
+	mayLeaveOut := missing == 0 && replicated && len(addresses) > 1
+	if mayLeaveOut && spared >= 0 {
+		return ClockPeers{Addresses: slices.Delete(addresses, spared, spared+1), Complete: true}
 	}
-	return addresses, missing == 0 || (missing == 1 && replicated)
+	return ClockPeers{
+		Addresses: addresses, Complete: missing == 0 || (missing == 1 && replicated),
+		HasSpare: mayLeaveOut && allReplicate,
+	}
+}
+
+// ReplicationFactor returns the cluster setting of that name, or 0 for the default. A change to 1 takes effect after
+// DeadAfter, because ClockPeers on all nodes must know of it before a range can commit on one node.
+func (d *Directory) ReplicationFactor() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if factor := d.state.Settings.ReplicationFactor; factor != 1 || !d.now().Before(d.lowered.Add(DeadAfter)) {
+		return factor
+	}
+	return d.factorBefore
 }
 
 // Status returns the status of one node, or false if the node is unknown.

@@ -125,3 +125,32 @@ func TestFirstRangeOnlyMovesToHigherGenerations(t *testing.T) {
 		}
 	}
 }
+
+func TestClockOfTheOnlyVoterIsNeeded(t *testing.T) {
+	clock := &fakeClock{t: time.Unix(1, 0)}
+	a, b, c := newNode(1, clock), newNode(2, clock), newNode(3, clock)
+	report := func(d *Directory, s Store) {
+		d.Beat(func(n *Node) { n.Stores[0] = s })
+		exchange(a, d)
+	}
+	expectSpare := func(situation string, want bool) {
+		if got := a.ClockPeers(func(string) bool { return false }); !got.Complete || got.HasSpare != want {
+			t.Errorf("%s: got %+v", situation, got)
+		}
+	}
+	report(b, Store{ID: 2, At: 1})
+	report(c, Store{ID: 3})
+	expectSpare("a store has not reported", false)
+	report(c, Store{ID: 3, At: 1, Unreplicated: true})
+	expectSpare("a store has the only voter", false)
+	report(c, Store{ID: 3, At: 2})
+	expectSpare("all ranges are replicated", true)
+	a.LearnState(&State{Generation: 1})
+	a.LearnState(&State{Generation: 2, Settings: Settings{ReplicationFactor: 1}})
+	expectSpare("ranges are about to lose their replicas", false)
+	early := a.ReplicationFactor()
+	clock.t = clock.t.Add(DeadAfter)
+	if late := a.ReplicationFactor(); early != 0 || late != 1 {
+		t.Errorf("the replication factor is %d at first and %d later", early, late)
+	}
+}

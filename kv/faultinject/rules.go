@@ -216,6 +216,20 @@ const (
 	// LongScansPassTheBarrier requires a scan that has postponed the clock barrier to pass it before it sends several
 	// requests. If it is broken, the scan can fail at an uncertain value.
 	LongScansPassTheBarrier
+	// OnlyLeaseholdersBoundCommits allows a snapshot to skip the clock barrier only on the leaseholder of its keys. If
+	// it is broken, any node with replicas of them does so.
+	OnlyLeaseholdersBoundCommits
+	// IntentsNeedAllLeases requires the barrier for keys whose ranges have intents, unless the node holds all leases.
+	// If it is broken, a snapshot misses a commit that was pushed on another range.
+	IntentsNeedAllLeases
+	// SplitsAndMergesSuspendBounds requires the barrier while a range is being split or merged. If it is broken, a
+	// snapshot can miss the commits of a store that has applied the change first.
+	SplitsAndMergesSuspendBounds
+	// BarriersSpareOneNode allows the barrier to leave out only the slowest node. If it is broken, it waits for none.
+	BarriersSpareOneNode
+	// RestartedClocksWait requires a restarted node to report its clock only when that is above its earlier readings.
+	// If it is broken, the node answers at once.
+	RestartedClocksWait
 	// CronCommitsNeedPermit requires each commit of a pg_cron command to check and write the permit of its run. If it
 	// is broken, a run whose node has died or stalled takes effect again.
 	CronCommitsNeedPermit
@@ -291,7 +305,10 @@ const (
 )
 
 // HasOwnTest reports whether a test beside the rule's code detects its violation, instead of the simulation.
-func (r Rule) HasOwnTest() bool { return r.OfLargeRanges() || r == LoggedSplitsAreApplied }
+func (r Rule) HasOwnTest() bool {
+	return r.OfLargeRanges() || r == LoggedSplitsAreApplied ||
+		(r >= OnlyLeaseholdersBoundCommits && r <= RestartedClocksWait)
+}
 
 // OfLargeRanges reports whether the rule belongs to large ranges.
 func (r Rule) OfLargeRanges() bool { return r >= SnapshotsArePieces && r <= PartsCoverTheRange }
@@ -371,6 +388,11 @@ var names = [count]string{
 	CommandsDeclareCommits:       "a command names its commits",
 	ShortScansAreComplete:        "a short scan returns all its rows",
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
+	OnlyLeaseholdersBoundCommits: "only a leaseholder skips the clock barrier",
+	IntentsNeedAllLeases:         "a range with intents needs the clock barrier",
+	SplitsAndMergesSuspendBounds: "a range that splits or merges needs the clock barrier",
+	BarriersSpareOneNode:         "the clock barrier leaves out only one node",
+	RestartedClocksWait:          "a restarted node delays the clock barrier",
 	CronCommitsNeedPermit:        "a cron job commits through its permit",
 	CopiesReadOneSnapshot:        "the copy of a database reads one snapshot",
 	RowLocksOrderCommits:         "row locks order commits",

@@ -167,7 +167,7 @@ func (s *Server) options(round uint64) allocator.Options {
 	o := allocator.Options{TimeUntilDead: s.ReplaceDeadAfter, Round: round}
 	if s.Directory != nil {
 		settings := s.Directory.State().Settings
-		o.ReplicationFactor = settings.ReplicationFactor
+		o.ReplicationFactor = s.Directory.ReplicationFactor()
 		if settings.TimeUntilDead > 0 {
 			o.TimeUntilDead = settings.TimeUntilDead
 		}

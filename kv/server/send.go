@@ -18,7 +18,10 @@ import (
 
 // Send implements kv.Sender for the ranges of this store. All requests of the batch must be on one range.
 func (s *Server) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if len(b.Requests) == 0 {
+	if len(b.Requests) == 0 { // The clock barrier asks for the clock.
+		if err := s.store.AwaitEarlierClock(ctx); err != nil {
+			return nil, s.wrap(b, err)
+		}
 		return &kvpb.BatchResponse{Txn: b.Txn, Now: s.Clock.Now()}, nil
 	}
 	response, err := s.send(ctx, b)

@@ -228,6 +228,9 @@ func (s *Server) Bootstrap(context.Context) error {
 // Report describes the store's replicas for a recovery from the loss of quorum.
 func (s *Server) Report() raftstore.StoreReport { return s.store.Report() }
 
+// BoundsCommits is raftstore.Store.BoundsCommits.
+func (s *Server) BoundsCommits(spans []kvpb.Span) bool { return s.store.BoundsCommits(spans) }
+
 // HandleMessages handles Raft messages from other stores.
 func (s *Server) HandleMessages(m []raftstore.Message) { s.store.HandleMessages(m) }
 

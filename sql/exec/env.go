@@ -27,7 +27,7 @@ type Transaction interface {
 	ViewOfAllWrites() txn.View
 	AtPresent(txn.View) txn.View
 	IsBackdated() bool
-	PassBarrier(ctx context.Context) error
+	CoverCommits(ctx context.Context) error
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 	RemoveUncertainty(ctx context.Context) error
 	LockTentatively(ctx context.Context, lock func() (unwanted [][]byte, err error)) error

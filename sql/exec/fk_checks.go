@@ -476,7 +476,7 @@ func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys []
 		}
 	}
 	if k.rt.env.Isolation.IsWeak() { // A node with a faster clock may have deleted them too.
-		if err := k.rt.env.Txn.PassBarrier(ctx); err != nil {
+		if err := k.rt.env.Txn.CoverCommits(ctx); err != nil {
 			return err
 		}
 		first, err = k.firstReferenced(ctx, m, keys, kvpb.LockNone)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
@@ -303,6 +304,25 @@ func TestBrokenRulesAreNoticed(t *testing.T) {
 			t.Logf("%s: noticed at seed %d after %.1f s: %s", n.Rule, n.Seeds, n.Seconds, n.Noticed)
 			if err := writeStatistics(&n); err != nil {
 				t.Error(err)
+			}
+		})
+	}
+}
+
+// TestBrokenRulesOfTheClockBarrier arranges the races itself, because messages keep the clocks of replicas so close
+// that a random run rarely has one.
+func TestBrokenRulesOfTheClockBarrier(t *testing.T) {
+	for rule, holds := range map[faultinject.Rule]func(*barrierRace) bool{
+		faultinject.OnlyLeaseholdersBoundCommits: seesRemoteCommit,
+		faultinject.BarriersSpareOneNode:         seesRemoteCommit,
+		faultinject.IntentsNeedAllLeases:         seesPushedIntent,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			race := startBarrierRace(t)
+			faultinject.Break(rule)
+			defer faultinject.Keep()
+			if holds(race) {
+				t.Errorf("%s: the test does not detect a violation", rule)
 			}
 		})
 	}

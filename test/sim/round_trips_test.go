@@ -51,6 +51,10 @@ var roundTripCases = []struct {
 		"read-only transaction on two ranges",
 		"BEGIN; SELECT v FROM a WHERE k = %[1]d; SELECT v FROM b WHERE k = %[1]d; COMMIT", 1, 3,
 	},
+	{
+		"`UPDATE` through a secondary index at `READ COMMITTED`",
+		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE c SET v = v + 0 WHERE u = %d; COMMIT", 1, 5,
+	},
 }
 
 // roundTripDelays are the round-trip times between the nodes.

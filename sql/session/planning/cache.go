@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -50,6 +51,9 @@ type Cached struct {
 
 	Plan *plan.Plan
 	lockedRelations
+	// Spans contain the addresses of all keys that a plan for READ COMMITTED reads at its snapshot. They are nil if
+	// those are unknown.
+	Spans []kvpb.Span
 	// footprint keeps the plan valid beyond Plan.Epoch while only other relations change. It may be nil.
 	footprint *catalog.Footprint
 	// Call is set for a CALL statement, whose plan computes the procedure's arguments.

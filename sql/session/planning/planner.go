@@ -194,6 +194,9 @@ func (pl *Planner) Plan(ctx context.Context, request *Request) (*Cached, error) 
 	}
 	c := pl.NewCachedPlan(built)
 	c.lockedRelations, c.Uses, c.Call, c.footprint = r.lockedRelations, uses, call, footprint
+	if c.rechecks {
+		c.Spans = r.snapshotSpans(built)
+	}
 	c.statisticsEpoch.Store(analyzed)
 	c.findings = request.Findings
 	if !c.findings.IsEmpty() && !c.findings.Guess && call == nil && !planMembers {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/parser"
@@ -15,6 +17,7 @@ import (
 type recorder struct {
 	catalog.Resolver
 	lockedRelations
+	virtual bool // a virtual table has been resolved
 	// definitions are the views and routines that were resolved.
 	definitions []catalog.Descriptor
 	// relations are all tables, views and sequences that were resolved.
@@ -33,6 +36,9 @@ func (r *recorder) note(d catalog.Relation) {
 	if t, ok := d.(*catalog.Table); ok && t != nil && !t.IsVirtual() && !slices.Contains(r.Tables, t) {
 		r.Tables = append(r.Tables, t)
 	}
+	if t, ok := d.(*catalog.Table); ok && t != nil && t.IsVirtual() {
+		r.virtual = true
+	}
 	if v, ok := d.(*catalog.View); ok && !slices.Contains(r.views, v) {
 		r.views = append(r.views, v)
 	}
@@ -43,6 +49,26 @@ func (r *recorder) note(d catalog.Relation) {
 	if isDefinition || d.Kind() == catalog.ViewKind {
 		r.definitions = append(r.definitions, d)
 	}
+}
+
+// snapshotSpans returns Cached.Spans for the plan that has been recorded.
+func (r *recorder) snapshotSpans(p *plan.Plan) (spans []kvpb.Span) {
+	if r.virtual || p.Volatile || p.CallsRoutines || p.Rewritten != nil {
+		return nil
+	}
+	for _, t := range r.Tables {
+		if len(t.Triggers) > 0 || len(t.MaintainedViews) > 0 {
+			return nil
+		}
+		prefixes := [][]byte{keys.Table(uint32(t.ID))}
+		if t.Tenant != 0 {
+			prefixes = append(prefixes, keys.Group(uint32(t.Database)))
+		}
+		for _, prefix := range prefixes {
+			spans = append(spans, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)})
+		}
+	}
+	return spans
 }
 
 func (r *recorder) Functions(ctx context.Context, name catalog.Name) ([]*catalog.Function, error) {

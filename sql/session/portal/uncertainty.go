@@ -27,6 +27,11 @@ func (ps *Set) guardAgainstUncertainty(ctx context.Context, p *Portal) error {
 	}
 	protection := attempt.Protect(q)
 	p.optimistic = protection == attempt.Optimistic
+	needsBarrier := protection == attempt.BarrierFirst || protection == attempt.BarrierIfNeeded
+	endsWithStatement := !q.Cursor && !q.Limited
+	if needsBarrier && q.ReadCommitted && endsWithStatement && ps.Tx.KV.RemoveUncertaintyIn(c.Spans) {
+		return nil
+	}
 	switch protection {
 	case attempt.BarrierFirst:
 		return ps.Tx.TakeCertainSnapshot(ctx)

@@ -38,7 +38,7 @@ func withNodes(t *testing.T, test func(t *testing.T, a, b *testNode)) {
 		store := onestore.Open(t)
 		start := func(id kvpb.NodeID) *testNode {
 			n := &testNode{t: t, store: store.Router}
-			noPeers := func() ([]kv.Sender, bool) { return nil, true }
+			noPeers := func() txn.ClockPeers { return txn.ClockPeers{Complete: true} }
 			db := txn.NewDB(txn.Config{Sender: n, Clock: store.Clock, Node: 1, ClockPeers: noPeers})
 			t.Cleanup(db.Close)
 			n.Queue = NewQueue(Config{DB: db, Node: id, Logger: slog.New(slog.DiscardHandler)})

@@ -72,7 +72,7 @@ func StartThrough(t testing.TB, wrap func(kv.Sender) kv.Sender) *Node {
 	}
 	logger := Logger()
 	store := onestore.Open(t)
-	noPeers := func() (peers []kv.Sender, complete bool) { return nil, true }
+	noPeers := func() txn.ClockPeers { return txn.ClockPeers{Complete: true} }
 	db := txn.NewDB(txn.Config{
 		Sender: wrap(store.Router), Clock: store.Clock, Node: 1, Logger: logger, ClockPeers: noPeers,
 	})
