@@ -98,9 +98,8 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 			return err
 		}
 	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}}, Latest: true,
-	})
+	responses, err := x.txn.Send(ctx,
+		x.lockingBatch([]kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}}))
 	if err != nil {
 		return err
 	}

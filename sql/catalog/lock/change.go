@@ -64,12 +64,14 @@ func (l *Locker) Fenced() iter.Seq[ID] { return maps.Keys(l.fenced) }
 // blocks such transactions from then on. It is the first step of Fence, and does not affect queries or DML. If it has
 // made a request, it refreshes the node's cache and renews the snapshot of a statement that has read nothing yet.
 func (l *Locker) Queue(ctx context.Context, mode Mode, ids []ID) error {
-	ids = slices.DeleteFunc(sortedSet(ids), func(id ID) bool { return l.Has(id, mode) })
+	ids = slices.DeleteFunc(sortedSet(ids), func(id ID) bool {
+		return l.Has(id, mode) || (mode >= Share && l.HasFenced(id) && l.Has(id, AccessExclusive))
+	})
 	if len(ids) == 0 {
 		return nil
 	}
 	for _, id := range ids {
-		if err := l.lockKeys(ctx, Request{id, mode}, mode.changeLocks(id)...); err != nil {
+		if err := l.lockForChange(ctx, Request{id, mode}); err != nil {
 			return err
 		}
 		if mode == ShareUpdateExclusive {
@@ -78,6 +80,18 @@ func (l *Locker) Queue(ctx context.Context, mode Mode, ids []ID) error {
 	}
 	err := l.manager.catalog.Refresh(ctx)
 	l.txn.Renew()
+	return err
+}
+
+// lockForChange takes the changeLocks of a request, unless the transaction has them.
+func (l *Locker) lockForChange(ctx context.Context, r Request) error {
+	if e := l.copyEntry(r.ID); e.queued == r.Mode && e.lapse == nil {
+		return nil
+	}
+	err := l.lockKeys(ctx, r, r.Mode.changeLocks(r.ID)...)
+	if err == nil {
+		l.update(r.ID, func(e *entry) { e.queued = r.Mode })
+	}
 	return err
 }
 
@@ -118,7 +132,7 @@ func (l *Locker) Fence(ctx context.Context, mode Mode, ids []ID) (added []ID, _ 
 	added = slices.DeleteFunc(slices.Clone(ids), l.HasFenced)
 	ctx = txn.OnBehalfOf(ctx, l.txn)
 	for _, id := range ids {
-		if err := l.lockKeys(ctx, Request{id, mode}, mode.changeLocks(id)...); err != nil {
+		if err := l.lockForChange(ctx, Request{id, mode}); err != nil {
 			return nil, err
 		}
 	}

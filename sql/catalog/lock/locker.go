@@ -71,6 +71,8 @@ type entry struct {
 	hasKeys     bool
 	transferred Mode
 	outdated    kvpb.LockStrength
+	// queued is a mode whose changeLocks the transaction has, or 0.
+	queued Mode
 }
 
 // restrict drops the modes that are not in kept.
@@ -271,7 +273,7 @@ func (l *Locker) lockKeys(ctx context.Context, r Request, locks ...txn.NameLock)
 
 // trimKeys releases or downgrades the KV locks on a relation to those that the remaining modes require.
 func (l *Locker) trimKeys(ctx context.Context, id ID) {
-	l.update(id, func(e *entry) { e.transferred = min(e.transferred, e.modes.weak()) })
+	l.update(id, func(e *entry) { e.transferred, e.queued = min(e.transferred, e.modes.weak()), 0 })
 	e := l.copyEntry(id)
 	kept := make([]txn.NameLock, fenceKey+1)
 	for key := range kept {

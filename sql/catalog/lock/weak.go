@@ -57,6 +57,7 @@ func (l *Locker) lockWeak(ctx context.Context, r Request, lease func(context.Con
 	queued := false // the transaction has a lock on "fence", from waiting for a Fence
 	leaveQueue := func() {
 		if queued && !l.HasFenced(r.ID) {
+			l.update(r.ID, func(e *entry) { e.queued = 0 })
 			l.txn.DowngradeNames(context.WithoutCancel(ctx), []txn.NameLock{keyLock(r.ID, fenceKey, kvpb.LockNone)})
 		}
 		queued = false
