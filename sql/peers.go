@@ -38,7 +38,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	if r.LocksIn != nil && s.config.LocksIn != nil {
 		a.Granted = s.config.LocksIn(*r.LocksIn)
 	}
-	if r.Schema {
+	if r.Announcement != nil {
+		a.Acknowledgment = s.config.Catalog.Acknowledge(ctx, r.Announcement)
+	} else if r.Schema {
 		select {
 		case <-s.config.Catalog.PollNow():
 		case <-ctx.Done():
@@ -73,19 +75,28 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	return a
 }
 
-// notifyPeers asks the other nodes, in the background, to refresh their catalog caches. The result is closed when they
-// have answered. It does nothing and returns nil if an earlier call is still in progress.
-func (s *Server) notifyPeers() <-chan struct{} {
-	if s.config.Peers == nil || !s.notifying.CompareAndSwap(false, true) {
+// catalogPeers implements catalog.Peers.
+type catalogPeers struct{ *Server }
+
+func (p catalogPeers) Announce(
+	ctx context.Context, node kvpb.NodeID, changes *catalog.Announcement,
+) *catalog.Acknowledgment {
+	a, err := p.peers.Ask(ctx, node, &peer.Request{Schema: true, Announcement: changes})
+	if err != nil {
 		return nil
 	}
-	answered := make(chan struct{})
-	s.notifiers.Go(func() {
-		defer close(answered)
-		defer s.notifying.Store(false)
-		s.peers.AskAll(context.Background(), &peer.Request{Schema: true})
+	return a.Acknowledgment
+}
+
+// Remind does nothing if an earlier call is still in progress.
+func (p catalogPeers) Remind() {
+	if p.config.Peers == nil || !p.notifying.CompareAndSwap(false, true) {
+		return
+	}
+	p.notifiers.Go(func() {
+		defer p.notifying.Store(false)
+		p.peers.AskOthers(context.Background(), &peer.Request{Schema: true})
 	})
-	return answered
 }
 
 // answerMonitoring serves the parts of a request that concern statement statistics and contention.

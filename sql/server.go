@@ -175,7 +175,7 @@ func NewServer(c Config) (*Server, error) {
 	s.queue = notify.NewQueue(queue)
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
-	c.Catalog.OnWaiting(s.notifyPeers)
+	c.Catalog.SetPeers(catalogPeers{s})
 	c.Jobs.SetAccounts(s.newMemory)
 	s.startFeatures()
 	return s, nil

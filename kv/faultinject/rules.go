@@ -230,6 +230,9 @@ const (
 	// RestartedClocksWait requires a restarted node to report its clock only when that is above its earlier readings.
 	// If it is broken, the node answers at once.
 	RestartedClocksWait
+	// AcknowledgmentsListUsers requires a node that acknowledges a schema change to report the transactions that use
+	// the old version. If it is broken, the change does not wait for them.
+	AcknowledgmentsListUsers
 	// CronCommitsNeedPermit requires each commit of a pg_cron command to check and write the permit of its run. If it
 	// is broken, a run whose node has died or stalled takes effect again.
 	CronCommitsNeedPermit
@@ -393,6 +396,7 @@ var names = [count]string{
 	SplitsAndMergesSuspendBounds: "a range that splits or merges needs the clock barrier",
 	BarriersSpareOneNode:         "the clock barrier leaves out only one node",
 	RestartedClocksWait:          "a restarted node delays the clock barrier",
+	AcknowledgmentsListUsers:     "a node reports the users of an old schema",
 	CronCommitsNeedPermit:        "a cron job commits through its permit",
 	CopiesReadOneSnapshot:        "the copy of a database reads one snapshot",
 	RowLocksOrderCommits:         "row locks order commits",

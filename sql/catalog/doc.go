@@ -57,6 +57,7 @@
 //	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog
 //	manager.go, snapshot.go, lease.go                the node's cache and its lease
+//	announcement.go                                  how a node tells the others of a change
 //	cow_map.go, search.go, change_log.go             the cache's trees, their index, and the log that updates them
 //	footprint.go                                     the objects on which a cached plan depends
 //	oid.go, copy_database.go                         derived OIDs, and copies of databases with new OIDs

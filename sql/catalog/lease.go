@@ -153,36 +153,39 @@ func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
 
 // waitForEpoch waits until all nodes with a valid lease have seen the given epoch.
 func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) error {
-	return m.awaitLeases(ctx, epoch, func(lease) bool { return false })
+	return m.awaitLeases(ctx, epoch, func(lock.OldVersion) bool { return false })
 }
 
-// awaitLeases waits until no other node has a valid lease from before a committed epoch, or one for which blocks
-// returns true.
-func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lease) bool) error {
-	const firstPause = 10 * time.Millisecond
-	if m.aloneAt.Load() >= epoch {
+// settledLeases says that all other nodes had seen an epoch, or had no lease after its commit. It lists the old
+// versions that they used then. No node can begin to use another version that was old at that epoch.
+type settledLeases struct {
+	epoch uint64
+	using []lock.OldVersion
+}
+
+// awaitLeases waits until no other node has a valid lease from before a committed epoch, or uses an old version for
+// which blocks returns true.
+func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lock.OldVersion) bool) error {
+	if s := m.settled.Load(); s != nil && s.epoch >= epoch && !slices.ContainsFunc(s.using, blocks) {
 		return nil
 	}
-	for pause := firstPause; ; pause = min(2*pause, 100*time.Millisecond) {
+	holdsUp := func(l lease) bool { return l.Epoch < epoch || slices.ContainsFunc(l.Using, blocks) }
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		rows, err := m.otherLeases(ctx)
 		if err != nil {
 			return err
 		}
-		if len(rows) == 0 {
-			m.aloneAt.Store(epoch)
-		}
-		if !slices.ContainsFunc(rows, func(l lease) bool { return l.Epoch < epoch || blocks(l) }) {
+		m.announceSchema(ctx, rows, holdsUp)
+		if !slices.ContainsFunc(rows, holdsUp) {
+			s := &settledLeases{epoch: epoch}
+			for _, l := range rows {
+				s.using = append(s.using, l.Using...)
+			}
+			m.settled.Store(s)
 			return nil
 		}
-		polled := m.notifyOtherNodes()
-		if pause > 2*firstPause {
-			polled = nil // The nodes know the schema by now, so they are waiting for their transactions.
-		}
-		select {
-		case <-polled:
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := hlc.Sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (c lockCatalog) Edit(ctx context.Context, name string, edit func(context.Co
 }
 
 func (c lockCatalog) AwaitLeases(ctx context.Context, blocks func(lock.OldVersion) bool) error {
-	return c.m.awaitLeases(ctx, c.m.Epoch(), func(l lease) bool { return slices.ContainsFunc(l.Using, blocks) })
+	return c.m.awaitLeases(ctx, c.m.Epoch(), blocks)
 }
 
 func (c lockCatalog) HasLease(ctx context.Context, p lock.Process) (bool, error) {

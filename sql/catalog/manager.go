@@ -69,17 +69,17 @@ type Manager struct {
 	rejoinedIn  atomic.Int64
 	wasExcluded bool
 	leased      atomic.Uint64 // the schema epoch that this node's stored lease records
-	// aloneAt is an epoch after whose commit no other node had a lease. Any later lease has seen that epoch.
-	aloneAt atomic.Uint64
+	// settled is the result of the last wait for the other nodes, or nil.
+	settled atomic.Pointer[settledLeases]
 	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
 	// leasePins counts the transactions whose fences depend on the lease.
 	leasePins atomic.Int32
 
-	pollNow chan struct{}                          // capacity 1; makes poll check for changes now
-	resume  chan struct{}                          // capacity 1; wakes poll after an idle period
-	notify  atomic.Pointer[func() <-chan struct{}] // see OnWaiting; may be nil
-	changed atomic.Pointer[func()]                 // see OnChange
+	pollNow chan struct{}          // capacity 1; makes poll check for changes now
+	resume  chan struct{}          // capacity 1; wakes poll after an idle period
+	peers   atomic.Pointer[Peers]  // may be nil
+	changed atomic.Pointer[func()] // see OnChange
 
 	refreshing chan struct{} // a mutex that can be acquired with a context
 
@@ -88,6 +88,8 @@ type Manager struct {
 	endID      ID            // guarded by mu
 	allocating chan struct{} // a mutex for the ID allocator
 	polled     chan struct{} // guarded by mu; closed when the next poll has ended
+	// acknowledged has the newest epoch that each other node has acknowledged. It is guarded by mu.
+	acknowledged map[int32]uint64
 
 	locks *lock.Manager
 
@@ -143,6 +145,8 @@ func NewManager(c Config) *Manager {
 		refreshing: make(chan struct{}, 1),
 		allocating: make(chan struct{}, 1),
 		polled:     make(chan struct{}),
+
+		acknowledged: map[int32]uint64{},
 	}
 	var random [8]byte
 	for i := range random {
@@ -202,11 +206,7 @@ func (m *Manager) DescriptorsIfChanged(ctx context.Context, known uint64) (all [
 	return sortedByID(all), s.epoch, nil
 }
 
-// OnWaiting sets the function that is called while this node waits for other nodes to see a schema change. The function
-// should call PollNow on those nodes, and must not block. It may return a channel that is closed when they have polled.
-func (m *Manager) OnWaiting(remind func() <-chan struct{}) { m.notify.Store(&remind) }
-
-// PollNow makes the node check for schema changes immediately, because another node is waiting for it. The result is
+// PollNow makes the node check for schema changes immediately, because another node has asked for that. The result is
 // closed when the node has done so and has updated its lease.
 func (m *Manager) PollNow() <-chan struct{} {
 	m.mu.Lock()
@@ -217,14 +217,6 @@ func (m *Manager) PollNow() <-chan struct{} {
 	default:
 	}
 	return polled
-}
-
-// notifyOtherNodes calls the function of OnWaiting, if there is one.
-func (m *Manager) notifyOtherNodes() <-chan struct{} {
-	if remind := m.notify.Load(); remind != nil {
-		return (*remind)()
-	}
-	return nil
 }
 
 // beginPoll returns the channel that the caller must close when the poll has ended.

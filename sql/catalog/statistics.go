@@ -431,7 +431,9 @@ func (m *Manager) announce(ctx context.Context, id ID, store func(context.Contex
 	if err != nil || log == nil {
 		return err
 	}
-	m.notifyOtherNodes()
+	if peers := m.peers.Load(); peers != nil {
+		(*peers).Remind()
+	}
 	return m.statistics.applyLog(log)
 }
 

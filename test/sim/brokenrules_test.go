@@ -164,6 +164,7 @@ var brokenRules = []brokenRule{
 	{faultinject.RecoveryChecksWrites, hard(lists, nemesis.Kill, nemesis.Stop, nemesis.Split, nemesis.Transfer)},
 	{faultinject.FollowerReadsAreClosed, cutOff(past)},
 	{faultinject.WritersMaintainNewIndexes, busy(3, schema)},
+	{faultinject.AcknowledgmentsListUsers, busy(3, schema)},
 	{faultinject.SyncErrorsAreFatal, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{faultinject.VotesPersist, elections(registers)},
 	{faultinject.CandidatesSyncFirst, hard(registers, nemesis.KillCandidate)},

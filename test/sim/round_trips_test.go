@@ -14,6 +14,8 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
@@ -150,3 +152,51 @@ func medianLatency(s placementSession, format string, first int) time.Duration {
 
 //go:embed testdata/round-trips.md
 var roundTripsIntroduction string
+
+// defaultRangeCases are the most round trips of transactions in a cluster whose data is in one range.
+var defaultRangeCases = []struct {
+	name, sql     string
+	local, remote int
+}{
+	{"a block that reads", "BEGIN; SELECT v FROM a WHERE k = %d; SELECT count(*) FROM b; COMMIT", 0, 3},
+	{
+		"a migration",
+		`BEGIN; CREATE TABLE t%d (k bigserial PRIMARY KEY, a int REFERENCES a); ALTER TABLE b ADD c%[1]d int;
+		CREATE INDEX ON b (c%[1]d); COMMIT`, 6, 30,
+	},
+	{
+		"an update through an index at READ COMMITTED",
+		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE a SET v = v + 0 WHERE v = %d; COMMIT", 1, 4,
+	},
+}
+
+func TestRoundTripsWithDefaultRanges(t *testing.T) {
+	tier.Integration(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1, Configure: func(machine int, c *node.Config) {
+			c.Locality = "region=" + []string{"ap", "eu", "us"}[machine]
+		}})
+		sessions := []placementSession{connectTo(t, c, 0), connectTo(t, c, 1), connectTo(t, c, 2)}
+		sessions[0].rows(`CREATE TABLE a (k int PRIMARY KEY, v int); CREATE TABLE b (k int PRIMARY KEY, v int);
+			INSERT INTO a SELECT g, g FROM generate_series(0, 99) g; INSERT INTO b SELECT * FROM a;
+			CREATE INDEX ON a (v)`)
+		time.Sleep(10 * time.Second)
+		const delay = 10 * time.Millisecond
+		setRoundTrip(c, delay)
+		for i, one := range defaultRangeCases {
+			for gateway, most := range []int{one.local, one.remote} {
+				c.Await("the lease moves", func(ctx context.Context) bool {
+					return c.TransferLease(ctx, keys.TableMin, kvpb.StoreID(c.Machines()[0].ID())) == nil
+				})
+				for _, s := range sessions { // A schema change must wait for all nodes.
+					s.rows("SELECT v FROM a WHERE k = 0")
+				}
+				latency := medianLatency(sessions[gateway], one.sql, 20*i+10*gateway)
+				if trips := int((latency + delay/4) / delay); trips > most {
+					t.Errorf("%s takes %d round trips through node %d, but should take %d",
+						one.name, trips, gateway+1, most)
+				}
+			}
+		}
+	})
+}

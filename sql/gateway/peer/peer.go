@@ -37,8 +37,10 @@ type Request struct {
 	Locks int `json:"locks,omitempty"`
 	// LocksIn asks for the first of the granted locks in a span.
 	LocksIn *kvpb.Span `json:"locksIn,omitempty"`
-	// Schema asks the node to refresh its catalog cache now, because a schema change is waiting for it.
-	Schema bool `json:"schema,omitempty"`
+	// Schema asks the node to refresh its catalog cache now. If Announcement is set too, a node that knows that field
+	// answers with an Acknowledgment instead.
+	Schema       bool                  `json:"schema,omitempty"`
+	Announcement *catalog.Announcement `json:"announcement,omitempty"`
 	// Jobs asks the node to look for jobs now, so that it learns of a new one that it may have to take over.
 	Jobs bool `json:"jobs,omitempty"`
 	// Snapshot asks for the snapshot with this identifier that the session with process ID PID has exported.
@@ -101,6 +103,8 @@ type Answer struct {
 	Budgets    []rolebudget.Usage               `json:"budgets,omitempty"`
 	Running    []uint64                         `json:"running,omitempty"`
 	Floor      uint64                           `json:"floor,omitempty"`
+
+	Acknowledgment *catalog.Acknowledgment `json:"acknowledgment,omitempty"`
 
 	Statements     []querystats.Statement `json:"statements,omitempty"`
 	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`
@@ -180,9 +184,7 @@ func (c *Cluster) Ask(ctx context.Context, node kvpb.NodeID, r *Request) (*Answe
 // AskAll sends a request to all nodes concurrently, and merges their answers. Nodes that do not answer in time are
 // omitted.
 func (c *Cluster) AskAll(ctx context.Context, r *Request) *Answer {
-	local := *r
-	local.Schema = false // This node has made the change.
-	all := c.Local(ctx, &local)
+	all := c.Local(ctx, r)
 	answers, silent := c.AskOthers(ctx, r)
 	all.Silent = silent
 	for _, a := range answers {
