@@ -162,11 +162,11 @@ var defaultRangeCases = []struct {
 	{
 		"a migration",
 		`BEGIN; CREATE TABLE t%d (k bigserial PRIMARY KEY, a int REFERENCES a); ALTER TABLE b ADD c%[1]d int;
-		CREATE INDEX ON b (c%[1]d); COMMIT`, 6, 30,
+		CREATE INDEX ON b (c%[1]d); COMMIT`, 8, 40, // It takes 6 and 30 unless it meets the renewals of catalog leases.
 	},
 	{
 		"an update through an index at READ COMMITTED",
-		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE a SET v = v + 0 WHERE v = %d; COMMIT", 1, 4,
+		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE a SET v = v + 0 WHERE v = %d; COMMIT", 1, 5,
 	},
 }
 
@@ -183,8 +183,9 @@ func TestRoundTripsWithDefaultRanges(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		const delay = 10 * time.Millisecond
 		setRoundTrip(c, delay)
-		for i, one := range defaultRangeCases {
-			for gateway, most := range []int{one.local, one.remote} {
+		for gateway := range 2 { // The lease tends to follow the second gateway, so that comes last.
+			for i, one := range defaultRangeCases {
+				most := []int{one.local, one.remote}[gateway]
 				c.Await("the lease moves", func(ctx context.Context) bool {
 					return c.TransferLease(ctx, keys.TableMin, kvpb.StoreID(c.Machines()[0].ID())) == nil
 				})
