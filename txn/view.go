@@ -141,7 +141,7 @@ func (t *Txn) exchangeAt(
 		c := *t.txn
 		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
-		b.Txn, b.Gateway = t.certainIn.stateFor(&c, b.Requests), t.db.config.Node
+		b.Txn, b.Gateway = t.certainIn.stateFor(&c, b.Requests), t.gateway()
 		t.mu.Unlock()
 		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
