@@ -120,7 +120,7 @@ type Server struct {
 	info        host.ServerInfo
 	statements  atomic.Int64
 	cluster     transaction.Cluster
-	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
+	notifying   atomic.Bool // notifying is set while catalogPeers.Remind has requests in flight.
 	notifiers   sync.WaitGroup
 	changes     *vacuum.Service
 	scans       catalog.ScanCounts

@@ -138,7 +138,9 @@ type Range struct {
 	Load float64
 	// Gateway is the node from which nearly all requests come, or 0.
 	Gateway kvpb.NodeID
-	Policy  Policy
+	// Unbalanced is set if other leases follow this one, so that moving it would not even out the stores.
+	Unbalanced bool
+	Policy     Policy
 	// Before and After are set if most of the load comes from large reads. They list the leaseholders of the nearest
 	// ranges on each side, up to Neighbors of them, as far as those have replicas on the same stores.
 	Before, After []kvpb.StoreID

@@ -19,7 +19,7 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	holder := &p.stores[at]
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
-	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
+	spares := !r.Unbalanced && (float64(holder.Leases) >= p.meanLeases || p.overloaded(holder))
 	mayStay := r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0
 	settled := r.Gateway == holder.Node || mayStay
 	if settled && !leaves && !r.avoids(holder) {

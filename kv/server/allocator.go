@@ -309,6 +309,7 @@ func (s *Server) runLeases(ctx context.Context) {
 		if !s.draining.Load() {
 			s.shedLeases(ctx)
 			s.followGateways(ctx)
+			s.followTables(ctx)
 			s.spreadScannedLeases(ctx)
 		}
 		pause -= queueInterval
@@ -385,8 +386,39 @@ func (s *Server) planLease(raft *raftstore.Replica) (a allocator.Action) {
 	if s.isScanned(r.ID) {
 		r.Before, r.After = s.neighborLeases(raft.Descriptor())
 	}
+	if tables, found := s.rangeOfAllTables(); found {
+		r.Unbalanced = true
+		if raft != tables {
+			r.Gateway = tables.Lease(s.Clock.Now()).Holder.Node
+		}
+	}
 	s.withClusterView(func(p *allocator.ClusterView) { a = p.PlanLease(&r) })
 	return a
+}
+
+// firstRelationKey is above the keys of the system and of the notification queue.
+var firstRelationKey = keys.PrefixEnd(keys.Table(keys.NotificationTable))
+
+// rangeOfAllTables returns the range that has all tables, if there is one that is on every node and does not have the
+// system's keys too. The leases of the other ranges then follow its lease, because a node with all leases needs no
+// clock barrier, and commits a schema change or a notification without asking another leaseholder.
+func (s *Server) rangeOfAllTables() (_ *raftstore.Replica, found bool) {
+	raft, found := s.store.ReplicaFor(firstRelationKey)
+	if !found {
+		return nil, false
+	}
+	d := raft.Descriptor()
+	startsWithTables := bytes.Equal(d.Start, firstRelationKey) || bytes.Equal(d.Start, keys.TableMin)
+	return raft, startsWithTables && bytes.Equal(d.End, keys.Max) && s.isEverywhere(d)
+}
+
+// followTables offers the leases of the ranges before rangeOfAllTables to the allocator.
+func (s *Server) followTables(ctx context.Context) {
+	if tables, found := s.rangeOfAllTables(); found {
+		for _, raft := range s.store.ReplicasBefore(tables.Descriptor().Start, maxFollowed) {
+			s.maybeTransferLease(ctx, raft)
+		}
+	}
 }
 
 // maxSpread limits the leases that spreadScannedLeases transfers at a time.

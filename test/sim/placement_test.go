@@ -12,6 +12,8 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
@@ -202,5 +204,27 @@ func TestRebalancingSettles(t *testing.T) {
 				}
 			}
 		})
+	})
+}
+
+// The notification queue splits the only range of a small cluster. The leases must stay together, and then stay put.
+func TestLeasesFollowTheRangeOfAllTables(t *testing.T) {
+	tier.Integration(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1})
+		s := connectTo(t, c, 0)
+		s.rows("NOTIFY n")
+		s.await("", "(SELECT count(*) FROM cairn.ranges) = 3")
+		for _, m := range c.Machines() {
+			c.Await("the lease of the tables moves", func(ctx context.Context) bool {
+				return c.TransferLease(ctx, keys.Table(4e6), kvpb.StoreID(m.ID())) == nil
+			})
+			s.await("", fmt.Sprint("leaseholder = ", m.ID()))
+			for range 30 {
+				time.Sleep(time.Second)
+				holders := s.rows("SELECT DISTINCT leaseholder FROM cairn.ranges")
+				expect(t, "the leaseholders", holders, fmt.Sprint(m.ID()))
+			}
+		}
 	})
 }
