@@ -52,13 +52,14 @@ func (r *barrierRace) moveLease(key []byte, machine int) {
 }
 
 // commitAhead writes intents on some keys, and commits them at a time that the reader's node has not heard of yet.
+// The transaction's record is on the range of the first key.
 func (r *barrierRace) commitAhead(written ...[]byte) {
 	ctx, x := r.t.Context(), r.writer.Begin(txn.Options{})
 	for _, key := range written {
 		_, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("new")}}})
 		r.must(err)
+		r.must(x.Flush(ctx))
 	}
-	r.must(x.Flush(ctx))
 	machines := r.cluster.Machines()
 	for _, m := range machines[1:] {
 		r.cluster.Network.SetQuality(m.Name, machines[0].Name, network.Quality{Latency: cluster.MaxOffset / 3})

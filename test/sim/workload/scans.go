@@ -55,7 +55,9 @@ func (w *Scans) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	// A new statement soon has a generic plan that expects a short scan, and has not met a long one yet.
 	query := fmt.Sprintf("SELECT count(*), sum(v), max(v) AS m%d FROM scanned WHERE k BETWEEN $1 AND $2",
 		random.Uint32())
-	w.sessions.run(ctx, e, c, "BEGIN ISOLATION LEVEL READ COMMITTED", func(ctx context.Context, conn *pgx.Conn) error {
+	// A block that is not forwarded to the leaseholder needs the clock barrier.
+	begin := fmt.Sprint("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL forward_transactions = ", random.IntN(4) == 0)
+	w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
 		for _, bound := range []int64{5, 5, 5, 5, 5, 5, 127, 400, 400} {
 			r := scanRead{Bound: bound, Acknowledged: w.transfers.Load()}
 			row := conn.QueryRow(ctx, query, pgx.QueryExecModeCacheStatement, -bound, bound)
