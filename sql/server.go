@@ -120,7 +120,7 @@ type Server struct {
 	info        host.ServerInfo
 	statements  atomic.Int64
 	cluster     transaction.Cluster
-	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
+	notifying   atomic.Bool // notifying is set while catalogPeers.Remind has requests in flight.
 	notifiers   sync.WaitGroup
 	changes     *vacuum.Service
 	scans       catalog.ScanCounts
@@ -182,7 +182,7 @@ func NewServer(c Config) (*Server, error) {
 	s.queue = notify.NewQueue(queue)
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
-	c.Catalog.OnWaiting(s.notifyPeers)
+	c.Catalog.SetPeers(catalogPeers{s})
 	c.Jobs.SetAccounts(s.newMemory)
 	s.startFeatures()
 	return s, nil

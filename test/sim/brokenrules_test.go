@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
@@ -164,6 +165,7 @@ var brokenRules = []brokenRule{
 	{faultinject.RecoveryChecksWrites, hard(lists, nemesis.Kill, nemesis.Stop, nemesis.Split, nemesis.Transfer)},
 	{faultinject.FollowerReadsAreClosed, cutOff(past)},
 	{faultinject.WritersMaintainNewIndexes, busy(3, schema)},
+	{faultinject.AcknowledgmentsListUsers, busy(3, schema)},
 	{faultinject.SyncErrorsAreFatal, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{faultinject.VotesPersist, elections(registers)},
 	{faultinject.CandidatesSyncFirst, hard(registers, nemesis.KillCandidate)},
@@ -304,6 +306,25 @@ func TestBrokenRulesAreNoticed(t *testing.T) {
 			t.Logf("%s: noticed at seed %d after %.1f s: %s", n.Rule, n.Seeds, n.Seconds, n.Noticed)
 			if err := writeStatistics(&n); err != nil {
 				t.Error(err)
+			}
+		})
+	}
+}
+
+// TestBrokenRulesOfTheClockBarrier arranges the races itself, because messages keep the clocks of replicas so close
+// that a random run rarely has one.
+func TestBrokenRulesOfTheClockBarrier(t *testing.T) {
+	for rule, holds := range map[faultinject.Rule]func(*barrierRace) bool{
+		faultinject.OnlyLeaseholdersBoundCommits: seesRemoteCommit,
+		faultinject.BarriersSpareOneNode:         seesRemoteCommit,
+		faultinject.IntentsNeedAllLeases:         seesPushedIntent,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			race := startBarrierRace(t)
+			faultinject.Break(rule)
+			defer faultinject.Keep()
+			if holds(race) {
+				t.Errorf("%s: the test does not detect a violation", rule)
 			}
 		})
 	}
