@@ -110,6 +110,8 @@ func TestExistsThatMayFailIsHashed(t *testing.T) {
 			}
 		}
 	}
+	sqltest.Script(t, c, `
+		SELECT bool_or(EXISTS (SELECT FROM b WHERE b.s ~ 'x' AND b.k = 10 / (a.id - 7))) FROM a -> (f)`)
 }
 
 func TestBoundsFailOnlyWhereTheyAreUsed(t *testing.T) {
@@ -143,4 +145,11 @@ func TestFallbackOfALimitDoesNotFail(t *testing.T) {
 	sqltest.Script(t, c, `
 		SELECT at FROM g WHERE k = 1 AND 1000 / (at - 19990) + k <= 1 ORDER BY at LIMIT 2 -> (18000;18001)
 		SELECT at FROM g WHERE k = 1 AND 1000 / (at - 18001) + k <= 1 ORDER BY at LIMIT 2 -> 22012`)
+	// The inner hedge must not take the budget of the outer one for its own.
+	sqltest.Rows(t, c, "CREATE INDEX ON g (k); SET statement_timeout = '1min'")
+	const nested = `SELECT id FROM g o WHERE k < 1
+		AND (SELECT at FROM g WHERE k < 2 AND k > 1 / o.k ORDER BY at LIMIT 1) > 0 ORDER BY at LIMIT 1`
+	if got := sqltest.Run(t, c, nested); got != "22012" {
+		t.Errorf("nested hedges end with %s", got)
+	}
 }

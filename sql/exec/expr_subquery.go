@@ -203,6 +203,12 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	q.leftRows = q.leftRows[:0]
 	for _, l := range q.left {
 		v, err := l.eval(b, r)
+		if q.tentative && isRowError(err) { // The original subquery may never evaluate the key.
+			for n := range r.n {
+				q.out.SetNull(r.at(n))
+			}
+			return &q.out, nil
+		}
 		if err != nil {
 			return nil, err
 		}

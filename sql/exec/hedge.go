@@ -112,7 +112,8 @@ func (h *hedge) isOverBudget() bool {
 func (h *hedge) abandons(err error) bool {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	lacksResources := ok && e.Code[:2] == "53"
-	return errors.Is(err, errOverBudget) || (h.node.Role == plan.CorrectionFirst && (isRowError(err) || lacksResources))
+	isOwnBudget := errors.Is(err, errOverBudget) && h.budget.Load() < 0 // Otherwise an enclosing hedge is over its own.
+	return isOwnBudget || (h.node.Role == plan.CorrectionFirst && (isRowError(err) || lacksResources))
 }
 
 // use opens one of the inputs.
