@@ -1,8 +1,10 @@
 package pgwire
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
+	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/forward"
@@ -11,6 +13,8 @@ import (
 const (
 	// maxForwardedBind limits the Bind message with which a transaction may be forwarded, because it must be copied.
 	maxForwardedBind = 64 << 10
+	// copyLinger is how long the gateway collects the data of COPY for one round trip.
+	copyLinger = time.Millisecond
 	// maxControlNames limits the names in forwarded.effects. Beyond it, any statement may do anything.
 	maxControlNames = 100
 )
@@ -77,6 +81,12 @@ func (c *connection) beginForwarding(kind byte, body, bind []byte) bool {
 // to the client. It returns false if the session here must handle the message instead.
 func (c *connection) forward(kind byte, body, bind []byte) bool {
 	f, w := c.forwarder, &c.forwarded
+	defer func() {
+		w.input = w.input[:0]
+		if cap(w.input) > keptReadBytes {
+			w.input = nil
+		}
+	}()
 	following := c.gather(kind, body)
 	isUnanswered := w.parts == 1
 	sendErr := f.Send(w.input, bind)
@@ -135,26 +145,37 @@ func (c *connection) deliver(frame *forward.Frame) {
 // forwardCopyData sends the client's next messages during COPY FROM STDIN, unless the delegate speaks first.
 func (c *connection) forwardCopyData() error {
 	ctx, stop := c.forwarder.AwaitDelegate()
-	kind, body, err := c.readDuring(ctx)
-	isTooLarge := ctx.Err() == nil && c.session.Terminated() == nil
+	w := &c.forwarded
+	w.input = w.input[:0]
+	for reading := ctx; len(w.input) < keptReadBytes; {
+		kind, body, err := c.readDuring(reading)
+		if e, ok := errors.AsType[*pgerror.Error](err); ok && c.session.Terminated() == nil { // It is too large.
+			kind, body = 'f', append([]byte(e.Message), 0)
+		} else if err != nil {
+			break
+		}
+		c.reader.begin += c.gather(kind, body)
+		if w.last != 'd' {
+			break
+		}
+		if reading == ctx {
+			var cancel func()
+			reading, cancel = context.WithTimeout(ctx, copyLinger)
+			defer cancel()
+		}
+	}
 	stop()
-	if e, ok := errors.AsType[*pgerror.Error](err); ok && isTooLarge {
-		kind, body = 'f', append([]byte(e.Message), 0)
-	} else if err != nil {
+	if len(w.input) == 0 {
 		return nil
 	}
-	c.reader.begin += c.gather(kind, body)
-	return c.forwarder.Send(c.forwarded.input, nil)
+	return c.forwarder.Send(w.input, nil)
 }
 
-// gather puts a message and the buffered rest of its request into the input. It returns the length of that rest, which
+// gather adds a message and the buffered rest of its request to the input. It returns the length of that rest, which
 // it leaves in the reader.
 func (c *connection) gather(kind byte, body []byte) (following int) {
 	w, r := &c.forwarded, c.reader
-	if cap(w.input) > keptReadBytes {
-		w.input = nil
-	}
-	w.input = append(binary.BigEndian.AppendUint32(append(w.input[:0], kind), uint32(len(body)+4)), body...)
+	w.input = append(binary.BigEndian.AppendUint32(append(w.input, kind), uint32(len(body)+4)), body...)
 	w.parts++
 	rest := r.buffer[r.begin:r.end]
 	for !c.note(kind, body) && len(rest) >= 5 {

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"math/rand/v2"
 
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
@@ -92,7 +94,13 @@ func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
 
 // count implements portal.Set.Route.
 func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
-	node, key := forward.Locate(d.server.links.Cluster, c.Plan, c.Tables[0], values)
+	cluster, key := d.server.links.Cluster, keys.DescriptorPrefix
+	var node kvpb.NodeID
+	if c == nil {
+		node = cluster.Leaseholder(key)
+	} else {
+		node, key = forward.Locate(cluster, c.Plan, c.Tables[0], values)
+	}
 	if node == d.server.config.Node {
 		d.local++
 		return nil

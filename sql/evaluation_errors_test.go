@@ -145,10 +145,16 @@ func TestFallbackOfALimitDoesNotFail(t *testing.T) {
 	sqltest.Script(t, c, `
 		SELECT at FROM g WHERE k = 1 AND 1000 / (at - 19990) + k <= 1 ORDER BY at LIMIT 2 -> (18000;18001)
 		SELECT at FROM g WHERE k = 1 AND 1000 / (at - 18001) + k <= 1 ORDER BY at LIMIT 2 -> 22012`)
-	// The inner hedge must not take the budget of the outer one for its own.
-	sqltest.Rows(t, c, "CREATE INDEX ON g (k); SET statement_timeout = '1min'")
-	const nested = `SELECT id FROM g o WHERE k < 1
-		AND (SELECT at FROM g WHERE k < 2 AND k > 1 / o.k ORDER BY at LIMIT 1) > 0 ORDER BY at LIMIT 1`
+}
+
+func TestInnerHedgeIgnoresTheBudgetOfTheOuterOne(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Rows(t, c, `CREATE TABLE x (id int PRIMARY KEY, k int); CREATE TABLE y (id int PRIMARY KEY, k int);
+		INSERT INTO x SELECT g, CASE WHEN g % 30 = 1 THEN 0 ELSE 2 + g % 40 END FROM generate_series(1, 30000) g;
+		INSERT INTO y SELECT g, CASE WHEN g > 29000 THEN 1 ELSE 2 + g % 40 END FROM generate_series(1, 30000) g;
+		CREATE INDEX ON x (k); CREATE INDEX ON y (k); ANALYZE`)
+	const nested = `SELECT id FROM x WHERE k < 2
+		AND (SELECT y.id FROM y WHERE y.k < 2 AND y.k > 1 / x.k ORDER BY y.id LIMIT 1) > 0 ORDER BY id LIMIT 1`
 	if got := sqltest.Run(t, c, nested); got != "22012" {
 		t.Errorf("nested hedges end with %s", got)
 	}

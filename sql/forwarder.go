@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/gateway/audit"
@@ -122,7 +123,7 @@ func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 	s, o := f.s, &f.offer
 	if o.isOpen && !s.tx.Settled && o.target == 0 {
 		o.target, o.plan = f.choose(c, values), c
-		o.isHarmless = c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
+		o.isHarmless = c != nil && c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
 	}
 	if o.isOpen && o.target != 0 && f.canMove() {
 		return forward.ErrForward
@@ -131,22 +132,33 @@ func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 	return nil
 }
 
-// choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one.
-func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID {
-	s, p := f.s, c.Plan
-	needsOneRequest := p.ReadOnly && s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
-	if needsOneRequest || p.ReadsHistory || p.Root == nil || p.Root.Estimated().Cost > maxForwardedCost {
-		return 0
+// choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one. c is nil
+// for a schema change. Outside a block that may be a long job, which should not depend on a second node.
+func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) (node kvpb.NodeID) {
+	s := f.s
+	switch {
+	case c == nil && s.tx.HasBlock():
+		node = f.pool.Cluster.Leaseholder(keys.DescriptorPrefix)
+	case c != nil && f.gains(c):
+		node, _ = forward.Locate(f.pool.Cluster, c.Plan, c.Tables[0], values)
 	}
-	node, _ := forward.Locate(f.pool.Cluster, p, c.Tables[0], values)
 	if node == 0 || node == s.server.config.Node || !f.pool.Accepts(node) {
 		return 0
 	}
-	now, until := s.activity.Now(), c.ScatteredUntil.Load()
-	if now-s.types.StatementTime > maxWithdrawnTime.Microseconds() || (until != 0 && now < until) {
+	if s.activity.Now()-s.types.StatementTime > maxWithdrawnTime.Microseconds() {
 		return 0
 	}
 	return node
+}
+
+// gains reports whether a transaction that begins with c is likely to be faster on the node of c's data.
+func (f *Forwarder) gains(c *planning.Cached) bool {
+	p, until := c.Plan, c.ScatteredUntil.Load()
+	needsOneRequest := p.ReadOnly && f.s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
+	if needsOneRequest || p.ReadsHistory || p.Root == nil || p.Root.Estimated().Cost > maxForwardedCost {
+		return false
+	}
+	return until == 0 || until < f.s.types.StatementTime
 }
 
 // canMove reports whether the session has only state that travels, and has done nothing that cannot be withdrawn.
@@ -383,7 +395,7 @@ func (f *Forwarder) end(e *forward.End) {
 	switch {
 	case e.Misplaced != nil:
 		f.pool.Cluster.ForgetLeaseholder(e.Misplaced)
-	case e.Scattered:
+	case e.Scattered && f.offer.plan != nil:
 		f.offer.plan.ScatteredUntil.Store(s.activity.Now() + scatteredPause.Microseconds())
 	case e.Overloaded && !s.server.config.Admission.IsOverloaded():
 		f.pool.Pause(node, overloadPause)

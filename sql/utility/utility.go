@@ -80,12 +80,17 @@ func (u *Runner) Run(
 	ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output,
 ) (client.CommandTag, error) {
 	u.Planner.ReportMisplacedHints(&p.Source)
-	u.Tx.Settled = u.Tx.Settled || !mayBeForwarded(p.Statement.AST)
+	wasSettled := u.Tx.Settled
+	u.Tx.Settled = wasSettled || !mayBeForwarded(p.Statement.AST)
 	tag, err := u.runSessionStatement(ctx, p, parameters, out)
 	if err != errSchemaChange {
 		if !isRetrySafe(p.Statement.AST) {
 			u.Tx.PreventRetry()
 		}
+		return tag, err
+	}
+	u.Tx.Settled = wasSettled
+	if err := u.Portals.BeforeRun(nil, nil); err != nil {
 		return tag, err
 	}
 	// The text is not cut, because padding could then hide the rest.

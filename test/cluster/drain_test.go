@@ -77,7 +77,8 @@ func TestDrainTimeoutSparesOtherNodes(t *testing.T) {
 	runOn(t, holder, "CREATE TABLE t (a int PRIMARY KEY); INSERT INTO t VALUES (1)")
 	c.holdLease(t, c.Nodes[0])
 	runOn(t, stuck, "BEGIN; INSERT INTO t VALUES (2)")
-	runOn(t, holder, "BEGIN; SELECT FROM t WHERE a = 1 FOR UPDATE")
+	// A forwarded transaction would count as one of the draining node.
+	runOn(t, holder, "SET forward_transactions = off; BEGIN; SELECT FROM t WHERE a = 1 FOR UPDATE")
 	c.Nodes[0].stop(t)
 	awaitShutdownError(t, stuck)
 	_, err := rival.Exec(t.Context(), "SELECT FROM t WHERE a = 1 FOR UPDATE NOWAIT")

@@ -75,7 +75,9 @@ func TestTraceAcrossNodes(t *testing.T) {
 	const insert = "insert into t values ('private') /*traceparent='00-" + clientTrace + "-" + clientSpan +
 		"-01'*/ -> INSERT 0 1"
 	for _, n := range c.Nodes {
-		sqltest.Script(t, n.Connect(t), insert+"\nselect count(*) from t /*traceparent='invalid'*/ -> SELECT 1")
+		conn := n.Connect(t)
+		sqltest.Script(t, conn, insert+"\nselect count(*) from t /*traceparent='invalid'*/ -> SELECT 1")
+		sqltest.Script(t, conn, "set forward_transactions = off -> SET\n"+insert)
 	}
 	c.Nodes[0].waitFor(t, "a trace across nodes", spans.hasRemoteCommit)
 

@@ -211,6 +211,7 @@ var brokenRules = []brokenRule{
 	{faultinject.RestoresStayInTimeline, timelines("one node", 1, nemesis.Plan{})},
 	{faultinject.SchedulesFollowRenames, timelines("one node", 1, nemesis.Plan{})},
 	{faultinject.StreamsStayInTimeline, timelines("one node", 1, nemesis.Plan{})},
+	{faultinject.LostCommitsAreUnknown, lostCommits()},
 	{faultinject.CronCommitsNeedPermit, cronJobs(nemesis.Kill, nemesis.Stop)},
 	{faultinject.CopiesReadOneSnapshot, branches(nemesis.Kill)},
 	{faultinject.StrangersAreIgnored, mistaken("", nemesis.ReusedAddress)},

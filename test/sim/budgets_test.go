@@ -34,12 +34,12 @@ var budgets = []struct {
 	{"point read", []string{"SELECT v FROM a WHERE k = $1"},
 		[3]cost{{32, 1.1, 0, 0}, {34, 1.1, 0, 0}, {72, 1.2, 0, 0.1}}},
 	{"read through an index", []string{"SELECT v FROM c WHERE u = $1"},
-		[3]cost{{46, 2.1, 0, 0}, {50, 2.2, 0, 0.2}, {122, 2.1, 0, 0.1}}},
+		[3]cost{{46, 2.1, 0, 0}, {50, 2.2, 0, 0.2}, {94, 2.2, 0, 0.1}}},
 	{"short scan", []string{"SELECT v FROM a WHERE k >= $1 ORDER BY k LIMIT 5"},
 		[3]cost{{50, 1, 0, 0}, {52, 1.1, 0, 0.1}, {98, 1.1, 0, 0}}},
 	{"short scan at READ COMMITTED", []string{
 		"BEGIN ISOLATION LEVEL READ COMMITTED", "SELECT sum(v) FROM a WHERE k BETWEEN $1 AND $1 + 9", "COMMIT",
-	}, [3]cost{{69, 1.1, 0, 0}, {75, 1.1, 0, 0}, {132, 1.2, 0, 0.1}}},
+	}, [3]cost{{69, 1.1, 0, 0}, {75, 1.1, 0, 0}, {152, 1.2, 0, 0.1}}},
 	{"insert", []string{"INSERT INTO c VALUES (10000 + $1, 10000 + $1, 0)"},
 		[3]cost{{113, 1.2, 1, 1}, {314, 1.2, 1, 3.2}, {358, 1.2, 1, 3.2}}},
 	{"update", []string{"UPDATE a SET v = v + 1 WHERE k = $1"},
@@ -53,7 +53,7 @@ var budgets = []struct {
 	}, [3]cost{{285, 4.1, 1, 1}, {524, 4.2, 1, 3.2}, {687, 4.1, 1, 3.1}}},
 	{"block on two ranges", []string{
 		"BEGIN", "UPDATE a SET v = v + 1 WHERE k = $1", "UPDATE far SET v = v + 1 WHERE k = $1", "COMMIT",
-	}, [3]cost{{332, 7, 2.9, 1.6}, {725, 7, 2.9, 5}, {946, 7, 2.9, 8.8}}},
+	}, [3]cost{{332, 7, 2.9, 1.6}, {725, 7, 2.9, 5}, {814, 7, 2.9, 5}}},
 	{"delete", []string{"DELETE FROM c WHERE k = $1"},
 		[3]cost{{133, 2.1, 1, 1}, {338, 2.1, 1, 3}, {418, 2.2, 1, 3.1}}},
 }

@@ -2,11 +2,8 @@ package sim
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,8 +17,9 @@ import (
 )
 
 // roundTripCases are kinds of statements with the most round trips between nodes that each may take: with the leases on
-// the gateway, and with the leases elsewhere. A %d stands for a key that no statement has used yet. The tables a and b
-// are in different ranges, and c has a range for its secondary index.
+// the gateway, and with the leases elsewhere but without forwarding. Forwarding adds one to the former. A %d stands for
+// a key that no statement has used yet. The tables a and b are in different ranges, and c has a range for its secondary
+// index.
 var roundTripCases = []struct {
 	name, sql     string
 	local, remote int
@@ -59,47 +57,24 @@ var roundTripCases = []struct {
 	},
 }
 
-// roundTripDelays are the round-trip times between the nodes.
-var roundTripDelays = []time.Duration{time.Millisecond, 30 * time.Millisecond}
-
-// TestRoundTrips measures statements in virtual time, in which only the network takes any. If CAIRN_SIM_PAGE names a
-// file, it writes the results there (make bench NAME=round-trips).
+// TestRoundTrips measures statements in virtual time, in which only the network takes any.
 func TestRoundTrips(t *testing.T) {
 	tier.Integration(t)
-	// The dimensions are the case, the gateway and the delay.
-	latencies := make([][2][]time.Duration, len(roundTripCases))
 	synctest.Test(t, func(t *testing.T) {
+		const delay = 10 * time.Millisecond
 		c, sessions := startForRoundTrips(t)
-		key := 0
-		for _, delay := range roundTripDelays {
-			setRoundTrip(c, delay)
-			for gateway, s := range sessions {
-				for i, one := range roundTripCases {
-					latencies[i][gateway] = append(latencies[i][gateway], medianLatency(s, one.sql, key))
+		staying := connectTo(t, c, 1)
+		staying.rows("SET forward_transactions = off")
+		setRoundTrip(c, delay)
+		for i, s := range append(sessions, staying) {
+			for _, one := range roundTripCases {
+				most := []int{one.local, one.local + 1, one.remote}[i]
+				if trips := int((medianLatency(s, one.sql, 10*i) + delay/4) / delay); trips > most {
+					t.Errorf("%s takes %d round trips in session %d, but should take %d", one.name, trips, i, most)
 				}
-				key += 10
 			}
 		}
 	})
-	page := roundTripsIntroduction
-	for i, one := range roundTripCases {
-		page += "| " + one.name
-		for gateway, most := range []int{one.local, one.remote} {
-			short, long := latencies[i][gateway][0], latencies[i][gateway][1]
-			trips := int((long + roundTripDelays[1]/4) / roundTripDelays[1])
-			if trips > most {
-				t.Errorf("%s takes %d round trips through node %d, but should take %d",
-					one.name, trips, gateway+1, most)
-			}
-			page += fmt.Sprintf(" | %d | %.1f | %.0f", trips, short.Seconds()*1e3, long.Seconds()*1e3)
-		}
-		page += " |\n"
-	}
-	if t.Log(page[strings.Index(page, "|"):]); os.Getenv("CAIRN_SIM_PAGE") != "" {
-		if err := os.WriteFile(os.Getenv("CAIRN_SIM_PAGE"), []byte(page), 0o644); err != nil {
-			t.Error(err)
-		}
-	}
 }
 
 // startForRoundTrips returns sessions on the first machine, which holds all leases, and on the second.
@@ -150,23 +125,20 @@ func medianLatency(s placementSession, format string, first int) time.Duration {
 	return all[len(all)/2]
 }
 
-//go:embed testdata/round-trips.md
-var roundTripsIntroduction string
-
 // defaultRangeCases are the most round trips of transactions in a cluster whose data is in one range.
 var defaultRangeCases = []struct {
 	name, sql     string
 	local, remote int
 }{
-	{"a block that reads", "BEGIN; SELECT v FROM a WHERE k = %d; SELECT count(*) FROM b; COMMIT", 0, 3},
+	{"a block that reads", "BEGIN; SELECT v FROM a WHERE k = %d; SELECT count(*) FROM b; COMMIT", 0, 1},
 	{
 		"a migration",
 		`BEGIN; CREATE TABLE t%d (k bigserial PRIMARY KEY, a int REFERENCES a); ALTER TABLE b ADD c%[1]d int;
-		CREATE INDEX ON b (c%[1]d); COMMIT`, 8, 40, // It takes 6 and 30 unless it meets the renewals of catalog leases.
+		CREATE INDEX ON b (c%[1]d); COMMIT`, 8, 9, // It takes 6 and 7 unless it meets the renewals of catalog leases.
 	},
 	{
 		"an update through an index at READ COMMITTED",
-		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE a SET v = v + 0 WHERE v = %d; COMMIT", 1, 5,
+		"BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE a SET v = v + 0 WHERE v = %d; COMMIT", 1, 2,
 	},
 }
 

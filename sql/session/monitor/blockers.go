@@ -55,7 +55,7 @@ func (m Monitor) DescribeBlockers(ctx context.Context, err error, e *pgerror.Err
 		}
 		if !blocker.ID.IsZero() {
 			if a, ok := m.findTransaction(ctx, blocker); ok {
-				lines = append(lines, "Blocked by "+describeProcess(&a, blocker.Gateway))
+				lines = append(lines, "Blocked by "+describeProcess(&a))
 			} else if name, ok := m.PreparedName(ctx, blocker.ID); ok {
 				lines = append(lines, fmt.Sprintf("Blocked by the prepared transaction \"%s\".", name))
 			} else {
@@ -83,7 +83,7 @@ func (m Monitor) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.A
 }
 
 // describeProcess formats a session, for example `process 5 (application "psql", user "app", node 1): SELECT 1`.
-func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
+func describeProcess(a *catalog.Activity) string {
 	statement := strings.Join(strings.Fields(a.Query), " ")
 	if len(statement) > MaxShownStatement {
 		statement = strings.ToValidUTF8(statement[:MaxShownStatement], "") + "…"
@@ -94,8 +94,8 @@ func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 	} else if a.State != "active" && a.State != "" {
 		state = ", " + a.State
 	}
-	return fmt.Sprintf("process %d (application %q, user %q, node %d%s): %s", a.PID, a.ApplicationName, a.User, node,
-		state, statement)
+	return fmt.Sprintf("process %d (application %q, user %q, node %d%s): %s", a.PID, a.ApplicationName, a.User,
+		catalog.NodeOfProcess(a.PID), state, statement)
 }
 
 // describeKey formats a KV key, for example `table "t", index "t_pkey", (id)=(5)`. It returns "" if the key belongs to
@@ -162,7 +162,7 @@ func (m Monitor) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []str
 		waits = append(waits,
 			fmt.Sprintf("Process %d waits for %s; blocked by process %d.", waiter.PID,
 				m.describeWait(&edge, &waiter), holder.PID))
-		line := "Process " + strings.TrimPrefix(describeProcess(&waiter, edge.Waiter.Gateway), "process ")
+		line := "Process " + strings.TrimPrefix(describeProcess(&waiter), "process ")
 		if text := m.describeKey(ctx, edge.Wait.Key); text != "" {
 			line += "\nIt waits for " + text + "."
 		}

@@ -46,9 +46,10 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 	return ps.runExecutable(ctx, p)
 }
 
-// BeforeRun must be called before a plan of the client or of a routine starts. It returns the error of Route.
+// BeforeRun must be called before a plan of the client or of a routine starts, and with nil before a schema change. It
+// returns the error of Route.
 func (ps *Set) BeforeRun(c *planning.Cached, values []types.Datum) error {
-	if ps.Route == nil || len(c.Tables) == 0 {
+	if ps.Route == nil || (c != nil && len(c.Tables) == 0) {
 		return nil
 	}
 	return ps.Route(c, values)

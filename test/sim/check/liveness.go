@@ -32,14 +32,18 @@ type Request struct {
 	Ready bool
 	// Uncontended marks the requests whose latency is comparable, because they never wait for another client.
 	Uncontended bool
+	// Forwards is set if the request may run on another node.
+	Forwards bool
 }
 
 // Liveness checks the requests to a cluster of the given size. While most nodes are healthy, each of those is ready and
-// answers within AnswerBound, with no error other than a conflict. A sick node does the same or is not ready.
+// answers within AnswerBound, with no error other than a conflict. A sick node does the same or is not ready. A commit
+// that may have been forwarded to a sick node can also have an unknown outcome.
 func Liveness(nodes int, outages []Outage, requests []Request) *Anomaly {
 	for _, r := range requests {
 		sick, faults := sickDuring(outages, Interval{r.Begin, min(r.End, r.Begin+AnswerBound)})
 		late := r.End-r.Begin > AnswerBound
+		mayBeLost := r.State == "40003" && r.Forwards && len(faults) > 0
 		problem := ""
 		switch {
 		case 2*len(sick) >= nodes:
@@ -49,7 +53,7 @@ func Liveness(nodes int, outages []Outage, requests []Request) *Anomaly {
 			}
 		case late:
 			problem = "a healthy node does not answer in time"
-		case r.Error != "" && r.State != "40001" && r.State != "40P01":
+		case r.Error != "" && r.State != "40001" && r.State != "40P01" && !mayBeLost:
 			problem = "a healthy node fails a request"
 		case !r.Ready:
 			problem = "a healthy node is not ready"

@@ -116,7 +116,7 @@ func (w *Liveness) measure(c *client, r check.Request, send func() error) error 
 		n := m.Node()
 		ready <- n != nil && n.Health().Ready
 	}
-	r.Node, r.Begin = m.Name, w.env.now()
+	r.Node, r.Begin, r.Forwards = m.Name, w.env.now(), c.forwards()
 	overdue := time.AfterFunc(check.AnswerBound, askReadiness)
 	err := send()
 	if overdue.Stop() {

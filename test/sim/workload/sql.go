@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,10 @@ func Connect(ctx context.Context, m *cluster.Machine) (*pgx.Conn, error) {
 	return pgx.ConnectConfig(ctx, config)
 }
 
+// forwards reports whether the client lets its transactions be forwarded. The others test the paths between a gateway
+// and a leaseholder, which all transactions take that cannot be forwarded.
+func (c *client) forwards() bool { return c.id%2 == 1 }
+
 // session returns a client's connection, and opens one if necessary.
 func (s *sessions) session(ctx context.Context, e *Env, c *client) (*pgx.Conn, error) {
 	s.mu.Lock()
@@ -46,7 +51,12 @@ func (s *sessions) session(ctx context.Context, e *Env, c *client) (*pgx.Conn, e
 	if conn != nil && !conn.IsClosed() {
 		return conn, nil
 	}
-	conn, err := Connect(ctx, c.machine())
+	config, err := c.machine().ClientConfig()
+	if err != nil {
+		return nil, err
+	}
+	config.RuntimeParams["forward_transactions"] = strconv.FormatBool(c.forwards())
+	conn, err = pgx.ConnectConfig(ctx, config)
 	if err != nil {
 		return nil, err
 	}
