@@ -99,11 +99,15 @@ func (r *Router) CachedLeaseholder(key []byte) kvpb.NodeID {
 	return 0
 }
 
-// ForgetLeaseholder makes CachedLeaseholder return 0 for a key, until a request has found the leaseholder again.
-func (r *Router) ForgetLeaseholder(key []byte) {
-	if known := r.cache.lookup(key); known != nil {
-		r.cache.setLeaseholder(known, kvpb.ReplicaDescriptor{})
+// ForgetLeaseholder makes CachedLeaseholder return 0 for a key, until a request has found the leaseholder again. It
+// returns false if that was so already.
+func (r *Router) ForgetLeaseholder(key []byte) bool {
+	known := r.cache.lookup(key)
+	if known == nil || known.leaseholder.Node == 0 {
+		return false
 	}
+	r.cache.setLeaseholder(known, kvpb.ReplicaDescriptor{})
+	return true
 }
 
 // errResplit means that the batch had no effect and must be split by range again.

@@ -101,12 +101,13 @@ func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
 	} else {
 		node, key = forward.Locate(cluster, c.Plan, c.Tables[0], values)
 	}
-	if node == d.server.config.Node {
+	if node == d.server.config.Node || (node == 0 && key != nil) {
 		d.local++
 		return nil
 	}
-	if node != 0 && d.local+d.remote == 0 {
+	if key != nil && d.local+d.remote == 0 {
 		d.misplaced = key
+		cluster.DoubtLeaseholder(key) // Either node may be wrong.
 	}
 	d.remote++
 	return nil

@@ -394,7 +394,7 @@ func (f *Forwarder) end(e *forward.End) {
 	}
 	switch {
 	case e.Misplaced != nil:
-		f.pool.Cluster.ForgetLeaseholder(e.Misplaced)
+		f.pool.Cluster.DoubtLeaseholder(e.Misplaced)
 	case e.Scattered && f.offer.plan != nil:
 		f.offer.plan.ScatteredUntil.Store(s.activity.Now() + scatteredPause.Microseconds())
 	case e.Overloaded && !s.server.config.Admission.IsOverloaded():

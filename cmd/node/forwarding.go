@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -26,7 +27,17 @@ var _ forward.Cluster = forwarding{}
 
 func (f forwarding) Leaseholder(key []byte) kvpb.NodeID { return f.node.router.CachedLeaseholder(key) }
 
-func (f forwarding) ForgetLeaseholder(key []byte) { f.node.router.ForgetLeaseholder(key) }
+func (f forwarding) DoubtLeaseholder(key []byte) {
+	n := f.node
+	if !n.router.ForgetLeaseholder(key) {
+		return
+	}
+	n.run(func() {
+		ctx, cancel := context.WithTimeout(n.running, time.Second)
+		defer cancel()
+		n.router.LearnLeaseholder(ctx, key)
+	})
+}
 
 func (f forwarding) IsFit(id kvpb.NodeID) bool {
 	s, known := f.node.directory.Status(id)

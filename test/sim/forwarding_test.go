@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -345,6 +346,60 @@ func TestLeaseFollowsForwardedTransactions(t *testing.T) {
 				return after > 0 && after == before
 			})
 			s.await("postgres.public.t", fmt.Sprint("leaseholder = ", gateway.ID()))
+		}
+	})
+}
+
+// Each of five nodes has the lease for one tenant. The counts include the replication of a commit.
+func TestForwardingFindsTheTenant(t *testing.T) {
+	const nodes, delay = 5, 10 * time.Millisecond
+	cases := []struct {
+		sql  string
+		most int
+	}{
+		{"SELECT * FROM orders o JOIN lines l USING (tenant) WHERE tenant = %d AND o.k = %d AND l.k = o.v", 1},
+		{"INSERT INTO lines VALUES (%d, 100 + %d, 1)", 2},
+		{"INSERT INTO lines (v, k, tenant) VALUES (1, 200 + %[2]d, %[1]d), (2, 300 + %[2]d, %[1]d)", 2},
+		{"UPDATE orders SET v = v + 0 WHERE tenant = %d AND k = %d; SELECT FROM lines WHERE tenant = %[1]d", 2},
+		{"SELECT touch(%d, %d)", 2},
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: nodes, Seed: 1, Configure: func(_ int, c *node.Config) {
+			c.FixedLeases = true
+		}})
+		s := connectTo(t, c, 0)
+		s.rows(`CREATE TABLE orders (tenant int8, k int, v int, PRIMARY KEY (tenant, k)) WITH (colocate_by = tenant);
+			CREATE TABLE lines (LIKE orders INCLUDING ALL, FOREIGN KEY (tenant, v) REFERENCES orders)
+				WITH (colocate_by = tenant);
+			INSERT INTO orders SELECT t, k, k FROM generate_series(0, 4) t, generate_series(0, 99) k;
+			INSERT INTO lines TABLE orders;
+			CREATE FUNCTION touch(t int, n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+				UPDATE orders SET v = v + 0 WHERE tenant = t AND k = n;
+				UPDATE lines SET v = v + 0 WHERE tenant = t AND k = n;
+			END $$`)
+		s.rows("ALTER TABLE orders SPLIT AT VALUES (0), (1), (2), (3), (4)")
+		s.rows("ANALYZE")
+		ranges, err := c.Ranges(t.Context())
+		expect(t, "the ranges", codeOf(err), "<nil>")
+		for tenant, r := range ranges[len(ranges)-nodes:] {
+			var targets []kvpb.ReplicaTarget
+			for i := range 3 {
+				id := c.Machines()[(tenant+i)%nodes].ID()
+				targets = append(targets, kvpb.ReplicaTarget{Node: id, Store: kvpb.StoreID(id)})
+			}
+			c.Await("the tenant moves", func(ctx context.Context) bool {
+				_ = c.ChangeReplicas(ctx, r.Start, targets) // The transfer shows whether it has worked.
+				return c.TransferLease(ctx, r.Start, targets[0].Store) == nil
+			})
+		}
+		setRoundTrip(c, delay)
+		for _, one := range cases {
+			for tenant := range nodes {
+				format := strings.ReplaceAll(fmt.Sprintf(one.sql, tenant, -1), "-1", "%[1]d")
+				if trips := int((medianLatency(s, format, 1) + delay/4) / delay); trips > one.most {
+					t.Errorf("%s takes %d round trips, but should take %d", format, trips, one.most)
+				}
+			}
 		}
 	})
 }

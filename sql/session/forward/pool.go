@@ -16,8 +16,8 @@ import (
 type Cluster interface {
 	// Leaseholder returns the node that is believed to have the lease for a key, or 0. It does no I/O.
 	Leaseholder(key []byte) kvpb.NodeID
-	// ForgetLeaseholder discards that belief.
-	ForgetLeaseholder(key []byte)
+	// DoubtLeaseholder discards that belief, and looks for the leaseholder in the background.
+	DoubtLeaseholder(key []byte)
 	// IsFit reports whether a node is healthy, is not draining and runs this version.
 	IsFit(kvpb.NodeID) bool
 	// Dial opens a connection for a Link. It is closed when the node stops answering.

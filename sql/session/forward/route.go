@@ -14,8 +14,8 @@ import (
 // ErrForward ends a statement that has not used any data yet, so that another node can run it.
 var ErrForward = errors.New("the transaction is forwarded to another node")
 
-// Locate returns the node that is believed to serve the first access of a plan, or 0 if there is no single one, and a
-// key of that access. table is any of the plan's tables. A wrong result costs only time.
+// Locate returns a key of a plan's first access, and the node that is believed to have its lease, or 0. The key is nil
+// if the access may need several nodes. table is any of the plan's tables. A wrong result costs only time.
 func Locate(c Cluster, p *plan.Plan, table *catalog.Table, values []types.Datum) (kvpb.NodeID, []byte) {
 	index := &table.Primary
 	var first plan.Scalar // the value of the index's first column, or nil
@@ -47,7 +47,7 @@ func Locate(c Cluster, p *plan.Plan, table *catalog.Table, values []types.Datum)
 	}
 	node := c.Leaseholder(prefix)
 	if node != c.Leaseholder(append(slices.Clip(prefix), 0xff, 0xff)) {
-		node = 0
+		return 0, nil
 	}
 	return node, prefix
 }
@@ -87,8 +87,8 @@ func keyOf(prefix []byte, t *catalog.Table, ix *catalog.Index, first plan.Scalar
 	case *plan.Constant:
 		d = x.Value
 	case *plan.Parameter:
-		if x.Index < len(values) {
-			d = values[x.Index]
+		if x.Index <= len(values) {
+			d = values[x.Index-1]
 		}
 	}
 	if d.Null || !ix.IsOrdered() || ix.Shards > 0 {
