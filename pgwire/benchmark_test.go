@@ -16,8 +16,8 @@ import (
 func BenchmarkPreparedPointSelect(b *testing.B) {
 	s := startNode(b, nil)
 	c := s.Connect(b, "")
-	sqltest.Run(b, c, "create table t(k int primary key, v int)")
-	sqltest.Run(b, c, "insert into t select g, g from generate_series(1, 1000) g")
+	sqltest.Rows(b, c, "create table t(k int primary key, v int)")
+	sqltest.Rows(b, c, "insert into t select g, g from generate_series(1, 1000) g")
 	if _, err := c.Prepare(b.Context(), "s", "select v from t where k = $1"); err != nil {
 		b.Fatal(err)
 	}
@@ -54,8 +54,8 @@ func newSession(b *testing.B, s *sqltest.Node) (*sql.Session, discardingClient) 
 func BenchmarkSession(b *testing.B) {
 	s := startNode(b, nil)
 	c := s.Connect(b, "")
-	sqltest.Run(b, c, "create table t(k int primary key, v int)")
-	sqltest.Run(b, c, "insert into t select g, g from generate_series(1, 1000) g")
+	sqltest.Rows(b, c, "create table t(k int primary key, v int)")
+	sqltest.Rows(b, c, "insert into t select g, g from generate_series(1, 1000) g")
 	b.Run("simple", func(b *testing.B) {
 		session, output := newSession(b, s)
 		b.ReportAllocs()

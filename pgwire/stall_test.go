@@ -14,7 +14,7 @@ import (
 func TestStalledClient(t *testing.T) {
 	s := startNode(t, nil)
 	other := s.Connect(t, "")
-	sqltest.Run(t, other, "create table t(k int primary key); insert into t values (1)")
+	sqltest.Rows(t, other, "create table t(k int primary key); insert into t values (1)")
 	const endless = "select repeat('x', 1000) from generate_series(1, 1000000000)"
 	endings := []struct{ name, setting, signal, code string }{
 		{"cancel", "0", "pg_cancel_backend", "57014"},
@@ -25,7 +25,7 @@ func TestStalledClient(t *testing.T) {
 		for _, ending := range endings {
 			t.Run(ending.name+"/"+statement[:8], func(t *testing.T) {
 				c := s.Connect(t, "")
-				sqltest.Run(t, c, "begin; select from t for update; set statement_timeout = "+ending.setting)
+				sqltest.Rows(t, c, "begin; select from t for update; set statement_timeout = "+ending.setting)
 				frontend := c.PgConn().Frontend()
 				frontend.Send(&pgproto3.Query{String: statement})
 				if err := frontend.Flush(); err != nil {
@@ -37,7 +37,7 @@ func TestStalledClient(t *testing.T) {
 				}
 				if ending.signal != "" {
 					// The pause lets the socket's buffers fill. The outcome must be the same if they have not.
-					sqltest.Run(t, other,
+					sqltest.Rows(t, other,
 						fmt.Sprintf("select pg_sleep(0.1); select %s(%d)", ending.signal, c.PgConn().PID()))
 				}
 				sqltest.Script(t, other, "set lock_timeout = '1min'; select from t for update -> SELECT 1")

@@ -17,8 +17,8 @@ import (
 func TestCancel(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
-	sqltest.Run(t, c, "create table t(k int primary key)")
-	sqltest.Run(t, c, "insert into t values (1)")
+	sqltest.Rows(t, c, "create table t(k int primary key)")
+	sqltest.Rows(t, c, "insert into t values (1)")
 	blocker := s.Connect(t, "")
 	sqltest.Script(t, blocker, "begin -> BEGIN\nselect k from t for update -> SELECT 1")
 	failed := make(chan error, 1)
@@ -56,7 +56,7 @@ func TestDropDatabaseForce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startVirtualNode(t)
 		c := s.Connect(t, "")
-		sqltest.Run(t, c, "create database used")
+		sqltest.Rows(t, c, "create database used")
 		user := s.Connect(t, "&dbname=used")
 		sqltest.Script(t, c, `
 		set statement_timeout = '100ms' -> SET

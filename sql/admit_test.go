@@ -16,8 +16,8 @@ func TestAdmissionWithMoreLockWaitersThanSlots(t *testing.T) {
 	const waiters = 24
 	n := sqlscript.StartNode(t)
 	holder, watcher := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, holder, "create table t (k int primary key, v int); insert into t values (1, 0)")
-	sqltest.Run(t, holder, "begin; select from t for update")
+	sqltest.Rows(t, holder, "create table t (k int primary key, v int); insert into t values (1, 0)")
+	sqltest.Rows(t, holder, "begin; select from t for update")
 	var running []*pgconn.MultiResultReader
 	for range waiters {
 		running = append(running, n.Connect(t, "").PgConn().Exec(t.Context(),

@@ -126,7 +126,7 @@ func TestRefreshAtNamedLevel(t *testing.T) {
 			CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM item -> SELECT 1
 			CREATE UNIQUE INDEX ON v (count) -> CREATE INDEX`)
 		for source, want := range map[string]string{"SELECT 1": "COMMIT", "TABLE v": "40001"} {
-			sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE; REFRESH MATERIALIZED VIEW CONCURRENTLY v")
+			sqltest.Rows(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE; REFRESH MATERIALIZED VIEW CONCURRENTLY v")
 			sqltest.Script(t, b, "INSERT INTO item "+source+" -> INSERT 0 1")
 			sqltest.Script(t, a, "COMMIT -> "+want)
 		}

@@ -77,7 +77,7 @@ func TestLoads(t *testing.T) {
 	id := uint32(sqltest.TableOf(t, s, c, "t").ID)
 	for _, level := range []string{"serializable", "read committed", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
-			sqltest.Run(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
+			sqltest.Rows(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
 			if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 				t.Fatal(got)
 			}
@@ -92,7 +92,7 @@ func TestLoads(t *testing.T) {
 				select count(*) from t where v like '3 %' -> (713)
 				rollback to a -> ROLLBACK
 				select count(*), sum(k), count(v) from t -> `+sum)
-			sqltest.Run(t, c, "rollback")
+			sqltest.Rows(t, c, "rollback")
 			sqltest.Script(t, c, "select * from t -> (-1,old)")
 		})
 	}
@@ -100,7 +100,7 @@ func TestLoads(t *testing.T) {
 	wait.Until(t, "only the old row is stored", func() bool { return rowsUnder(t, s, id) == 2 })
 
 	// Other sessions see no rows before the commit, and all rows after it.
-	sqltest.Run(t, c, "begin; create table u(k int primary key, v text)")
+	sqltest.Rows(t, c, "begin; create table u(k int primary key, v text)")
 	if got := copyIn(t, c, "u", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
@@ -114,7 +114,7 @@ func TestLoads(t *testing.T) {
 		insert into u values (-5, '') -> INSERT 0 1`)
 
 	// Rolling back to a savepoint before the load undoes it. Rolling back to a later one does not.
-	sqltest.Run(t, c, "begin; truncate u; savepoint a")
+	sqltest.Rows(t, c, "begin; truncate u; savepoint a")
 	if got := copyIn(t, c, "u", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
@@ -137,7 +137,7 @@ func TestLoads(t *testing.T) {
 	for _, data := range []string{
 		lines(0, rows) + lines(7, 8), lines(7, 8) + lines(0, rows), lines(0, 60_000) + lines(7, 8),
 	} {
-		sqltest.Run(t, c, "begin; truncate u")
+		sqltest.Rows(t, c, "begin; truncate u")
 		if got := copyIn(
 			t, c, "u", data,
 		); got != `23505 duplicate key value violates unique constraint "u_pkey" Key (k)=(7) already exists.` {
@@ -154,7 +154,7 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
-	sqltest.Run(t, c,
+	sqltest.Rows(t, c,
 		"create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old')")
 	if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
@@ -164,7 +164,7 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 		select count(*), sum(k), count(v) from t -> `+sum+`
 		select k from t where v = 'old' -> (-1)
 		select count(*) from t where v like '3 %' -> (714)`)
-	sqltest.Run(t, c, "truncate t; insert into t values (17, 'old')")
+	sqltest.Rows(t, c, "truncate t; insert into t values (17, 'old')")
 	if got := copyIn(
 		t, c, "t", lines(0, rows),
 	); got != `23505 duplicate key value violates unique constraint "t_pkey" Key (k)=(17) already exists.` {
@@ -173,8 +173,8 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 	sqltest.Script(t, other, "select * from t -> (17,old)")
 
 	// The load does not wait for an idle transaction that has read the table.
-	sqltest.Run(t, c, "truncate t; insert into t values (-1, 'old')")
-	sqltest.Run(t, other, "begin; select * from t")
+	sqltest.Rows(t, c, "truncate t; insert into t values (-1, 'old')")
+	sqltest.Rows(t, other, "begin; select * from t")
 	if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
@@ -184,7 +184,7 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 		select count(*), sum(k), count(v) from t -> `+sum)
 
 	// No row of a concurrent writer is lost.
-	sqltest.Run(t, c, "truncate t")
+	sqltest.Rows(t, c, "truncate t")
 	stop := make(chan struct{})
 	written := 0
 	var writer sync.WaitGroup
@@ -234,7 +234,7 @@ func TestConcurrentLoads(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	const rows = 5000
-	sqltest.Run(t, c, "create table t(k int primary key, v text)")
+	sqltest.Rows(t, c, "create table t(k int primary key, v text)")
 	var sent, done sync.WaitGroup
 	results := make([]string, 3)
 	sent.Add(len(results))
@@ -261,19 +261,19 @@ func TestLoadsAtWeakLevels(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
-	sqltest.Run(t, c, "create table t(k int primary key, v text); create table u(k int)")
+	sqltest.Rows(t, c, "create table t(k int primary key, v text); create table u(k int)")
 	for _, level := range []string{"read committed", "repeatable read"} {
-		sqltest.Run(t, c, "truncate t; insert into t values (-1, ''); set default_transaction_isolation = '"+level+"'")
-		sqltest.Run(t, other, "begin; select * from t")
+		sqltest.Rows(t, c, "truncate t; insert into t values (-1, ''); set default_transaction_isolation = '"+level+"'")
+		sqltest.Rows(t, other, "begin; select * from t")
 		if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 			t.Fatal(got)
 		}
 		sqltest.Script(t, c, "select count(*) from t -> (5001)")
-		sqltest.Run(t, other, "commit")
+		sqltest.Rows(t, other, "commit")
 
 		// A transaction with a snapshot from before the load must not write to the table's old storage.
-		sqltest.Run(t, c, "truncate t; set default_transaction_isolation = 'serializable'")
-		sqltest.Run(t, other, "begin isolation level "+level+"; select * from u")
+		sqltest.Rows(t, c, "truncate t; set default_transaction_isolation = 'serializable'")
+		sqltest.Rows(t, other, "begin isolation level "+level+"; select * from u")
 		if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 			t.Fatal(got)
 		}
@@ -293,7 +293,7 @@ func TestIndexBuildWithConcurrentWriters(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	const rows = 10_000
-	sqltest.Run(t, c, "create table t(k int primary key, v int, w text)")
+	sqltest.Rows(t, c, "create table t(k int primary key, v int, w text)")
 	sqltest.Script(t, c,
 		fmt.Sprintf("insert into t select i, i * 7919 %% 10007, 'x' from generate_series(1, %d) i -> INSERT 0 %d",
 			rows, rows))

@@ -13,12 +13,12 @@ import (
 
 func TestCopyBothWays(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, "create table t(k int primary key, a text, b text)")
+	sqltest.Rows(t, c, "create table t(k int primary key, a text, b text)")
 	for _, format := range []string{
 		"", " with (format csv)", " with (format csv, header match, delimiter ';', quote '''', escape '!', null 'nil')",
 	} {
-		sqltest.Run(t, c, "truncate t")
-		sqltest.Run(t, c,
+		sqltest.Rows(t, c, "truncate t")
+		sqltest.Rows(t, c,
 			"insert into t values (1, E'tab\\tnew\\nline\\\\back', null), (2, 'quo\"te', ''), (3, '\\N', 'nil'), (4, "+
 				"';''!,', E'\\r\\b')")
 		before := sqltest.Rows(t, c, "select * from t order by k")
@@ -27,7 +27,7 @@ func TestCopyBothWays(t *testing.T) {
 			"copy t to stdout"+strings.Replace(format, " match", "", 1)); err != nil {
 			t.Fatal(err)
 		}
-		sqltest.Run(t, c, "truncate t")
+		sqltest.Rows(t, c, "truncate t")
 		tag, err := c.PgConn().CopyFrom(t.Context(), strings.NewReader(data.String()), "copy t from stdin"+format)
 		if err != nil || tag.RowsAffected() != 4 {
 			t.Fatal(tag, err)

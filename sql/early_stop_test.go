@@ -13,7 +13,7 @@ import (
 // the whole of a large table would exceed the limit.
 func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `
+	sqltest.Rows(t, c, `
 		CREATE FUNCTION tens(int[]) RETURNS int[] IMMUTABLE LANGUAGE sql
 			AS 'SELECT ARRAY(SELECT x / 10 FROM unnest($1) x)';
 		CREATE FUNCTION top(int[]) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT max(x) FROM unnest($1) x';
@@ -42,7 +42,7 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		INSERT INTO many SELECT i, i % 3, i % 3, i, ARRAY[i], 'N' || i, i,
 			CASE WHEN i % 500 = 0 THEN 'open' ELSE 'done' END FROM generate_series(1, 3000) i;
 		INSERT INTO named SELECT name || ' and more' FROM many`)
-	sqltest.Run(t, c, "ANALYZE")
+	sqltest.Rows(t, c, "ANALYZE")
 	for _, query := range []string{
 		"SELECT * FROM many WHERE top(list) = 7",
 		"SELECT * FROM many WHERE tens(list) && tens('{70}')",
@@ -115,7 +115,7 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 		}
 	}
 	const page = "SELECT * FROM many ORDER BY at LIMIT "
-	sqltest.Run(t, c, "PREPARE page AS "+page+"$1 OFFSET $2")
+	sqltest.Rows(t, c, "PREPARE page AS "+page+"$1 OFFSET $2")
 	for _, query := range []string{page + "5 OFFSET 2900", "EXECUTE page (5, 2900)"} {
 		if plan := sqltest.Explain(t, c, query); !strings.Contains(plan, "using many_at_idx") {
 			t.Errorf("a deep OFFSET should skip the entries of an index:\n%s", plan)
@@ -126,12 +126,12 @@ func TestReadsOnlyWhatIsNeeded(t *testing.T) {
 // A key with more entries than a page takes several pages of the scan cache, each with its own part of the changes.
 func TestCachedLookupsOfALargeKey(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE parent AS SELECT i id FROM generate_series(0, 199) i;
+	sqltest.Rows(t, c, `CREATE TABLE parent AS SELECT i id FROM generate_series(0, 199) i;
 		CREATE TABLE child (parent int, n int, PRIMARY KEY (parent, n));
 		INSERT INTO child SELECT 0, 2 * i FROM generate_series(1, 9000) i; ANALYZE parent, child`)
 	const total = "SELECT count(*), sum(n) FROM child"
-	sqltest.Run(t, c, total)
-	sqltest.Run(t, c, `DELETE FROM child WHERE n IN (2, 16384, 16386, 18000);
+	sqltest.Rows(t, c, total)
+	sqltest.Rows(t, c, `DELETE FROM child WHERE n IN (2, 16384, 16386, 18000);
 		INSERT INTO child VALUES (0, 3), (0, 16385), (0, 16387), (0, 18001)`)
 	const lookups = "/*+ Leading((parent child)) NestLoop(parent child) */"
 	got := sqltest.Rows(t, c, lookups+total+" JOIN parent ON id = parent")
@@ -156,7 +156,7 @@ const skewed = `
 // Each query runs several times, because later executions use other plans, with parameters in place of the literals.
 func TestSkewedJoinsReadLittle(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, skewed)
+	sqltest.Rows(t, c, skewed)
 	const noTeam = "SELECT count(m.note) FROM post p JOIN team t ON t.id = p.team JOIN member m ON m.id = p.member " +
 		"WHERE p.team = 1 AND t.open"
 	const ofTeam = "SELECT count(*) FROM team t JOIN member m ON m.team = t.id WHERE NOT t.open AND "
@@ -193,7 +193,7 @@ func TestSkewedJoinsReadLittle(t *testing.T) {
 // A condition on the key of a lookup must neither fail for a value that the table lacks, nor see it in another form.
 func TestConditionsOnKeysKeepTheirMeaning(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE a (k int, n numeric); INSERT INTO a VALUES (0, 1.0), (1, 2), (20, NULL);
+	sqltest.Rows(t, c, `CREATE TABLE a (k int, n numeric); INSERT INTO a VALUES (0, 1.0), (1, 2), (20, NULL);
 		CREATE TABLE b (k int PRIMARY KEY, n numeric UNIQUE);
 		INSERT INTO b SELECT i, i * 1.00 FROM generate_series(1, 3000) i; ANALYZE`)
 	sqltest.Script(t, c, `
@@ -206,7 +206,7 @@ func TestConditionsOnKeysKeepTheirMeaning(t *testing.T) {
 
 func TestSubqueriesInBranches(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int, w int);
+	sqltest.Rows(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int, w int);
 		INSERT INTO t SELECT i, i, i % 500 FROM generate_series(1, 1000) i; ANALYZE t;
 		CREATE VIEW v AS SELECT *, (SELECT count(*) FROM t b WHERE b.w > a.w AND b.k <> a.k) n FROM t a`)
 	check := func(query string, most int) {
@@ -241,7 +241,7 @@ func TestSubqueriesInBranches(t *testing.T) {
 
 func TestExpensiveConditionFollowsASelectiveJoin(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE article (id int PRIMARY KEY, body text);
+	sqltest.Rows(t, c, `CREATE TABLE article (id int PRIMARY KEY, body text);
 		CREATE TABLE event (id int PRIMARY KEY, article int, note text); CREATE INDEX ON event (article);
 		INSERT INTO article SELECT i, 'word ' || i FROM generate_series(1, 1000) i;
 		INSERT INTO event SELECT i, i % 1000 + 1, i FROM generate_series(1, 5000) i; ANALYZE;

@@ -13,12 +13,12 @@ import (
 // TestIndexChoice checks plans with expression indexes and partial indexes, which the optimizer's test catalog lacks.
 func TestIndexChoice(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `
+	sqltest.Rows(t, c, `
 		CREATE TABLE post (id int PRIMARY KEY, at int, title text, seen bool);
 		CREATE INDEX by_title ON post (lower(title));
 		CREATE INDEX unseen ON post (at) WHERE NOT seen;
 		INSERT INTO post SELECT i, i % 100, 'Title ' || i, i % 10 > 0 FROM generate_series(1, 2000) i`)
-	sqltest.Run(t, c, "ANALYZE post")
+	sqltest.Rows(t, c, "ANALYZE post")
 	for query, index := range map[string]string{
 		"SELECT * FROM post ORDER BY lower(title) DESC LIMIT 10":  "by_title",
 		"SELECT min(lower(title)) FROM post":                      "by_title",

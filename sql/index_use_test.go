@@ -138,7 +138,7 @@ func TestForeignKeysUsePartialIndexesThatHaveAllReferences(t *testing.T) {
 // Each query has a join whose condition rejects the rows that an earlier left join has extended with NULLs.
 func TestJoinConditionsReduceOuterJoins(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE a (id int PRIMARY KEY, b int); CREATE TABLE b (id int PRIMARY KEY, k int);
+	sqltest.Rows(t, c, `CREATE TABLE a (id int PRIMARY KEY, b int); CREATE TABLE b (id int PRIMARY KEY, k int);
 		CREATE INDEX ON a (b); CREATE INDEX ON b (k); CREATE TABLE few (k int); INSERT INTO few VALUES (7), (7), (NULL);
 		INSERT INTO a SELECT i, nullif(i, 9) FROM generate_series(1, 3000) i; INSERT INTO b TABLE a; ANALYZE`)
 	const outer = "a LEFT JOIN b ON b.id = a.b"
@@ -161,7 +161,7 @@ func TestJoinConditionsReduceOuterJoins(t *testing.T) {
 
 func TestArrayParameterAndListUseOneIndex(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int, b int, pad text); CREATE INDEX ON t (a, b);
+	sqltest.Rows(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int, b int, pad text); CREATE INDEX ON t (a, b);
 		INSERT INTO t SELECT i, i % 8, i / 8 FROM generate_series(1, 4000) i; ANALYZE t;
 		PREPARE p (int[]) AS SELECT count(pad), count(*) FROM t WHERE a = ANY ($1) AND b IN (3, 400)`)
 	if n := entriesRead(t, c, func() { sqltest.Script(t, c, "EXECUTE p ('{1,2}') -> (0,4)") }); n > 20 {

@@ -40,14 +40,14 @@ func TestNewChecksDoNotValidateEarlierOnes(t *testing.T) {
 	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: rules, Logger: sqltest.Logger()}))
 	c := n.Connect(t, "")
 	for i := range tables {
-		sqltest.Run(t, c, fmt.Sprintf("CREATE TABLE t%d AS SELECT 1 AS id", i))
+		sqltest.Rows(t, c, fmt.Sprintf("CREATE TABLE t%d AS SELECT 1 AS id", i))
 	}
-	sqltest.Run(t, c, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+	sqltest.Rows(t, c, "BEGIN ISOLATION LEVEL SERIALIZABLE")
 	counter.spans.Store(0)
 	for i := range tables {
-		sqltest.Run(t, c, fmt.Sprintf("ALTER TABLE t%d ADD CHECK (id > 0)", i))
+		sqltest.Rows(t, c, fmt.Sprintf("ALTER TABLE t%d ADD CHECK (id > 0)", i))
 	}
-	sqltest.Run(t, c, "COMMIT")
+	sqltest.Rows(t, c, "COMMIT")
 	if spans := counter.spans.Load(); spans > 3*tables {
 		t.Errorf("%d spans were validated for %d tables", spans, tables)
 	}

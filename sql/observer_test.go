@@ -90,14 +90,14 @@ func TestPortalCountsAsOneCall(t *testing.T) {
 func TestRetriedStatementsCountOnce(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	c, other := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, other, "create table t (k int primary key, v int); insert into t values (1, 0); create sequence s")
-	sqltest.Run(t, other, "select pg_advisory_lock(1)")
+	sqltest.Rows(t, other, "create table t (k int primary key, v int); insert into t values (1, 0); create sequence s")
+	sqltest.Rows(t, other, "select pg_advisory_lock(1)")
 	running := c.PgConn().Exec(t.Context(),
 		"table t; select nextval('s'); select pg_advisory_xact_lock(1); update t set v = v + 1")
 	for sqltest.Rows(t, other, "select is_called from s") != "t" {
 	}
-	sqltest.Run(t, other, "update t set v = 5")
-	sqltest.Run(t, other, "select pg_advisory_unlock(1)")
+	sqltest.Rows(t, other, "update t set v = 5")
+	sqltest.Rows(t, other, "select pg_advisory_unlock(1)")
 	if _, err := running.ReadAll(); err != nil {
 		t.Fatal(err)
 	}

@@ -71,8 +71,8 @@ func entriesRead(t *testing.T, c *pgx.Conn, run func()) int {
 func TestCachedPlansSuitTheirValues(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	c, uncached := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, uncached, "SET debug_discard_caches = 1")
-	sqltest.Run(t, c, `
+	sqltest.Rows(t, uncached, "SET debug_discard_caches = 1")
+	sqltest.Rows(t, c, `
 		CREATE TABLE ticket (id int PRIMARY KEY, tenant int, state text, opened int, mail text, note text)
 			WITH (autovacuum_enabled = off);
 		INSERT INTO ticket SELECT i, CASE WHEN i % 2 = 0 THEN 1 ELSE i END,
@@ -124,7 +124,7 @@ func TestCachedPlansSuitTheirValues(t *testing.T) {
 
 func TestDayOfATimestampIsNotUnique(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE visit AS SELECT timestamp '2026-01-01' + i * interval '5 min' AS at
+	sqltest.Rows(t, c, `CREATE TABLE visit AS SELECT timestamp '2026-01-01' + i * interval '5 min' AS at
 		FROM generate_series(1, 4000) i; ANALYZE visit; PREPARE p (date) AS SELECT FROM visit WHERE at::date = $1`)
 	if shown := sqltest.Rows(t, c, "EXPLAIN EXECUTE p ('2026-01-02')"); !strings.Contains(shown, "rows=40 ") {
 		t.Errorf("the estimate is not that for an unknown expression:\n%s", shown)
@@ -133,14 +133,14 @@ func TestDayOfATimestampIsNotUnique(t *testing.T) {
 
 func TestPlanCacheMode(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, queue int, note text); CREATE INDEX ON job (queue);
+	sqltest.Rows(t, c, `CREATE TABLE job (id int PRIMARY KEY, queue int, note text); CREATE INDEX ON job (queue);
 		INSERT INTO job SELECT i, CASE WHEN i > 200 THEN 0 ELSE i END FROM generate_series(1, 900) i; ANALYZE job;
 		PREPARE p (int) AS SELECT count(note) FROM job WHERE queue = $1`)
 	for _, one := range []struct{ mode, value, scan, counts string }{
 		{"auto", "1", "Index Scan", "1,0"}, {"auto", "0", "Seq Scan", "1,1"},
 		{"force_generic_plan", "0", "Index Scan", "2,1"}, {"force_custom_plan", "1", "Index Scan", "2,2"},
 	} {
-		sqltest.Run(t, c, "SET plan_cache_mode = "+one.mode)
+		sqltest.Rows(t, c, "SET plan_cache_mode = "+one.mode)
 		shown := sqltest.Explain(t, c, "EXECUTE p ("+one.value+")")
 		read := entriesRead(t, c, func() { sqltest.Rows(t, c, "EXECUTE p ("+one.value+")") })
 		counts := sqltest.Rows(t, c, "SELECT generic_plans, custom_plans FROM pg_prepared_statements WHERE name = 'p'")
@@ -153,7 +153,7 @@ func TestPlanCacheMode(t *testing.T) {
 // Some neighbors among the literals are similar enough to share a plan, although each would get another by itself.
 func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, at int, note text); CREATE INDEX ON job (at);
+	sqltest.Rows(t, c, `CREATE TABLE job (id int PRIMARY KEY, at int, note text); CREATE INDEX ON job (at);
 		INSERT INTO job SELECT i, i FROM generate_series(1, 900) i; ANALYZE job`)
 	shared := 0
 	for bound := 10; bound < 300; bound += 10 {
@@ -170,9 +170,9 @@ func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
 		t.Error("no query has used the plan for other literals")
 	}
 	for range 3 {
-		sqltest.Run(t, c, "DELETE FROM job WHERE at < 0")
+		sqltest.Rows(t, c, "DELETE FROM job WHERE at < 0")
 	}
-	sqltest.Run(t, c, "EXPLAIN ANALYZE DELETE FROM job WHERE at < 9; -- DELETE FROM job WHERE at < 900")
+	sqltest.Rows(t, c, "EXPLAIN ANALYZE DELETE FROM job WHERE at < 9; -- DELETE FROM job WHERE at < 900")
 	sqltest.Script(t, c, "SELECT count(*) FROM job -> (892)")
 	hinted := sqltest.Rows(t, c, "/*+ SeqScan(job) */ EXPLAIN DELETE FROM job WHERE at < 0")
 	if !strings.Contains(hinted, "Seq Scan") {
@@ -183,7 +183,7 @@ func TestExplainShowsThePlanThatWouldRun(t *testing.T) {
 // A condition on the result of outer joins must wait for all of them, in whichever order they run.
 func TestFilterFollowsItsOuterJoins(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE a AS SELECT i k FROM generate_series(1, 4) i; CREATE TABLE d AS TABLE a;
+	sqltest.Rows(t, c, `CREATE TABLE a AS SELECT i k FROM generate_series(1, 4) i; CREATE TABLE d AS TABLE a;
 		CREATE TABLE b AS SELECT k FROM a WHERE k < 4;
 		CREATE TABLE c (k, gone) AS VALUES (1, true), (2, NULL)`)
 	for _, order := range []string{"((a b) c) d", "(a (b c)) d", "((a d) b) c", "(a d) (b c)", "((a b) d) c"} {
@@ -200,7 +200,7 @@ func TestFilterFollowsItsOuterJoins(t *testing.T) {
 // Parsing and planning take several times the allocations of a lookup whose plan is cached.
 func TestCommentsAndIndexesDoNotDisableTheCaches(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE plain (id int PRIMARY KEY, mail text, state text);
+	sqltest.Rows(t, c, `CREATE TABLE plain (id int PRIMARY KEY, mail text, state text);
 		CREATE TABLE indexed (LIKE plain INCLUDING ALL);
 		CREATE INDEX ON indexed (lower(mail)); CREATE INDEX ON indexed (mail) WHERE state = 'open'`)
 	allocations := func(run func(i int)) float64 {
@@ -238,12 +238,12 @@ func TestCommentsAndIndexesDoNotDisableTheCaches(t *testing.T) {
 func TestStatementsKeepTheirOwnComments(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	c, other := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, c, "CREATE TABLE t (k int); CREATE ROLE other; GRANT ALL ON t TO other")
-	sqltest.Run(t, other, "SET ROLE other")
+	sqltest.Rows(t, c, "CREATE TABLE t (k int); CREATE ROLE other; GRANT ALL ON t TO other")
+	sqltest.Rows(t, other, "SET ROLE other")
 	for range 3 {
-		sqltest.Run(t, c, "SELECT /* mine */ FROM t WHERE k = 1")
-		sqltest.Run(t, c, "SELECT 1 /* /* ab */ */")
-		sqltest.Run(t, c, "PREPARE p AS SELECT /* mine */ 1; DEALLOCATE p")
+		sqltest.Rows(t, c, "SELECT /* mine */ FROM t WHERE k = 1")
+		sqltest.Rows(t, c, "SELECT 1 /* /* ab */ */")
+		sqltest.Rows(t, c, "PREPARE p AS SELECT /* mine */ 1; DEALLOCATE p")
 	}
 	sqltest.Script(t, other, `
 		SELECT /* ours */ FROM t WHERE k = 2 -> SELECT 0
@@ -269,7 +269,7 @@ func TestMisestimatedPlanIsReplaced(t *testing.T) {
 		for _, owners := range []string{"1 1 1 1 1 1 1 1", "1 2 3 4 5 6 7 8"} {
 			t.Run(way, func(t *testing.T) {
 				c := sqlscript.StartNode(t).Connect(t, "")
-				sqltest.Run(t, c, outdated)
+				sqltest.Rows(t, c, outdated)
 				run := prepare(t, c, "q", ofOwner, "int")
 				var reads []int
 				for owner := range strings.FieldsSeq(owners) {
@@ -288,7 +288,7 @@ func TestMisestimatedPlanIsReplaced(t *testing.T) {
 // The newest orders have no items, and the other index of the items looks selective although it is not for most orders.
 func TestAttemptsAreBounded(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE purchase (id int PRIMARY KEY, tenant int);
+	sqltest.Rows(t, c, `CREATE TABLE purchase (id int PRIMARY KEY, tenant int);
 		CREATE TABLE item (purchase int, n int, tenant int, PRIMARY KEY (purchase, n)); CREATE INDEX ON item (tenant);
 		INSERT INTO purchase SELECT i, i % 2 * (i % 199) FROM generate_series(1, 5000) i;
 		INSERT INTO item SELECT id, n, tenant FROM purchase, generate_series(1, 2) n WHERE id <= 3000; ANALYZE`)
@@ -314,7 +314,7 @@ func TestAttemptsAreBounded(t *testing.T) {
 // The plan is bad for the large kind, and its correction would be bad for the large owner.
 func TestCorrectionSparesOtherValues(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, outdated+`; INSERT INTO item SELECT i, 2000, 7 FROM generate_series(7001, 7500) i;
+	sqltest.Rows(t, c, outdated+`; INSERT INTO item SELECT i, 2000, 7 FROM generate_series(7001, 7500) i;
 		PREPARE q (int, int) AS SELECT count(note) FROM item WHERE kind = $1 AND owner = $2`)
 	read := func(kind, owner int) int {
 		return entriesRead(t, c, func() { sqltest.Rows(t, c, fmt.Sprintf("EXECUTE q (%d, %d)", kind, owner)) })
@@ -335,7 +335,7 @@ func TestCorrectionSparesOtherValues(t *testing.T) {
 // The estimates of the chosen plans are right, and only those of the better ones are too high.
 func TestRepeatedQueryTriesGuesses(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE shop (id int PRIMARY KEY, closed bool);
+	sqltest.Rows(t, c, `CREATE TABLE shop (id int PRIMARY KEY, closed bool);
 		CREATE TABLE sale (id int PRIMARY KEY, shop int, at int, amount int, note text);
 		CREATE INDEX ON sale (at); CREATE INDEX ON sale (shop);
 		INSERT INTO shop SELECT i, i >= 70 FROM generate_series(0, 99) i;
@@ -370,10 +370,10 @@ func TestRepeatedQueryTriesGuesses(t *testing.T) {
 // The statement has no parameters, so all tenants have the same values.
 func TestCorrectionSparesOtherTenantsOfAPolicy(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, outdated+"; ANALYZE item")
+	sqltest.Rows(t, c, outdated+"; ANALYZE item")
 	const query = "SELECT count(note) FROM item WHERE kind = (SELECT current_setting('app.kind')::int)"
 	read := func(kind int) int {
-		sqltest.Run(t, c, fmt.Sprint("SET app.kind = ", kind))
+		sqltest.Rows(t, c, fmt.Sprint("SET app.kind = ", kind))
 		return entriesRead(t, c, func() { sqltest.Rows(t, c, query) })
 	}
 	before := read(6)
@@ -391,11 +391,11 @@ func TestCorrectionSparesOtherTenantsOfAPolicy(t *testing.T) {
 // A statement with effects has no fallback, but a plan without loops is safe to try.
 func TestMisestimatedWriteIsReplaced(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, outdated)
+	sqltest.Rows(t, c, outdated)
 	var reads []int
 	for range 3 {
 		reads = append(reads, entriesRead(t, c, func() {
-			sqltest.Run(t, c, "UPDATE item SET note = 'x' WHERE kind = 5 AND owner = 1")
+			sqltest.Rows(t, c, "UPDATE item SET note = 'x' WHERE kind = 5 AND owner = 1")
 		}))
 	}
 	if reads[0] < 3000 || reads[2] > 100 {
@@ -405,7 +405,7 @@ func TestMisestimatedWriteIsReplaced(t *testing.T) {
 
 func TestCorrectionIsShownAndYieldsToAPin(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, outdated)
+	sqltest.Rows(t, c, outdated)
 	query := withLiteral(ofOwner, "1")
 	for range 4 {
 		sqltest.Rows(t, c, query)
@@ -427,7 +427,7 @@ func TestCorrectionIsShownAndYieldsToAPin(t *testing.T) {
 
 func TestMisestimatedPlanGetsIndexAdvice(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, outdated+"; DROP INDEX item_owner_idx")
+	sqltest.Rows(t, c, outdated+"; DROP INDEX item_owner_idx")
 	for range 2 {
 		sqltest.Rows(t, c, withLiteral(ofOwner, "1"))
 	}
@@ -440,9 +440,9 @@ func TestMisestimatedPlanGetsIndexAdvice(t *testing.T) {
 // The table grows by less than would make it due for an analysis.
 func TestMisestimatedPlanLeadsToAnAnalysis(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE item (id int PRIMARY KEY, kind int, note text); CREATE INDEX ON item (kind);
+	sqltest.Rows(t, c, `CREATE TABLE item (id int PRIMARY KEY, kind int, note text); CREATE INDEX ON item (kind);
 		INSERT INTO item SELECT i, i % 5000 FROM generate_series(1, 10000) i; ANALYZE item`)
-	sqltest.Run(t, c, "INSERT INTO item SELECT i, 5 FROM generate_series(10001, 10900) i")
+	sqltest.Rows(t, c, "INSERT INTO item SELECT i, 5 FROM generate_series(10001, 10900) i")
 	sqltest.Rows(t, c, "SELECT count(note) FROM item WHERE kind = 5")
 	wait.Until(t, "the statistics have the new common value", func() bool {
 		return sqltest.Rows(t, c, "SELECT (most_common_freqs[1] > 0.05)::text FROM pg_stats "+
@@ -452,7 +452,7 @@ func TestMisestimatedPlanLeadsToAnAnalysis(t *testing.T) {
 
 func TestNestedNotInReadsItsQueryOnce(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int);
+	sqltest.Rows(t, c, `CREATE TABLE t (id int PRIMARY KEY, a int);
 		INSERT INTO t SELECT i, nullif(i % 50, 11) FROM generate_series(1, 200) i; ANALYZE t`)
 	read := entriesRead(t, c, func() {
 		sqltest.Script(t, c, "SELECT count(*) FROM t WHERE NOT EXISTS "+
@@ -465,7 +465,7 @@ func TestNestedNotInReadsItsQueryOnce(t *testing.T) {
 
 func TestConstantConditionsEndQueriesEarly(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE tenant (id bigint PRIMARY KEY, name text);
+	sqltest.Rows(t, c, `CREATE TABLE tenant (id bigint PRIMARY KEY, name text);
 		CREATE TABLE sale (id int PRIMARY KEY, tenant bigint, buyer int, note text); CREATE INDEX ON sale (buyer);
 		INSERT INTO tenant SELECT i, 't' || i FROM generate_series(0, 99) i;
 		INSERT INTO sale SELECT i, i % 2, i / 3, 'n' || i FROM generate_series(1, 9000) i; ANALYZE`)
@@ -489,7 +489,7 @@ func TestConstantConditionsEndQueriesEarly(t *testing.T) {
 
 func TestRowsFromTheScanCacheAreCounted(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int) WITH (autovacuum_enabled = off);
+	sqltest.Rows(t, c, `CREATE TABLE t (id int PRIMARY KEY, k int) WITH (autovacuum_enabled = off);
 		INSERT INTO t SELECT i, i FROM generate_series(1, 6000) i; ANALYZE t`)
 	for _, clause := range []string{"WHERE k = 1", "WHERE k < 0", "WHERE k IS NULL", "OFFSET 6000"} {
 		if n := entriesRead(t, c, func() { sqltest.Run(t, c, "SELECT * FROM t "+clause) }); n != 6000 {
@@ -500,7 +500,7 @@ func TestRowsFromTheScanCacheAreCounted(t *testing.T) {
 
 func TestValuesOutsideAPartialIndexShareAPlan(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE job (id int PRIMARY KEY, owner int, code varchar(9), note text)
+	sqltest.Rows(t, c, `CREATE TABLE job (id int PRIMARY KEY, owner int, code varchar(9), note text)
 			WITH (autovacuum_enabled = off);
 		INSERT INTO job SELECT i, i, i FROM generate_series(1, 2000) i; ANALYZE job`)
 	for _, one := range []struct{ predicate, condition string }{
@@ -510,10 +510,10 @@ func TestValuesOutsideAPartialIndexShareAPlan(t *testing.T) {
 		{"code IN ('7', '8')", "code = $1::text"}, {"code IN ('7', '8')", "code IN ($1::text, '8')"},
 		{"owner = 7 OR note = ''", "owner = $1"}, {"owner > 0 AND owner < 9", "owner = $1"},
 	} {
-		sqltest.Run(t, c, "CREATE INDEX part ON job (id) WHERE "+one.predicate)
-		sqltest.Run(t, c, "PREPARE p (int) AS SELECT count(note) FROM job WHERE "+one.condition)
+		sqltest.Rows(t, c, "CREATE INDEX part ON job (id) WHERE "+one.predicate)
+		sqltest.Rows(t, c, "PREPARE p (int) AS SELECT count(note) FROM job WHERE "+one.condition)
 		for owner := 100; owner < 103; owner++ {
-			sqltest.Run(t, c, fmt.Sprintf("EXECUTE p (%d)", owner))
+			sqltest.Rows(t, c, fmt.Sprintf("EXECUTE p (%d)", owner))
 		}
 		if shown := sqltest.Explain(t, c, "EXECUTE p (104)"); !strings.Contains(shown, "$1") {
 			t.Errorf("%+v: another value has a plan of its own:\n%s", one, shown)
@@ -521,9 +521,9 @@ func TestValuesOutsideAPartialIndexShareAPlan(t *testing.T) {
 		if read := entriesRead(t, c, func() { sqltest.Rows(t, c, "EXECUTE p (7)") }); read > 100 {
 			t.Errorf("%+v: a value within the index reads %d entries", one, read)
 		}
-		sqltest.Run(t, c, "DEALLOCATE p; DROP INDEX part")
+		sqltest.Rows(t, c, "DEALLOCATE p; DROP INDEX part")
 	}
-	sqltest.Run(t, c, "CREATE INDEX ON job (id) WHERE owner IN (7, 8, NULL)")
+	sqltest.Rows(t, c, "CREATE INDEX ON job (id) WHERE owner IN (7, 8, NULL)")
 	sqltest.Script(t, c, `
 		SELECT count(*) FROM job WHERE owner IN (7, 9) -> (2)
 		SELECT count(*) FROM job WHERE owner = ANY ('{8,9,NULL}') -> (2)

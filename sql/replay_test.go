@@ -128,7 +128,7 @@ func TestReplay(t *testing.T) {
 		} {
 			t.Run(fmt.Sprint(name, "/", mode), func(t *testing.T) {
 				conn, other := s.Connect(t, ""), s.Connect(t, "")
-				sqltest.Run(t, conn, replaySchema)
+				sqltest.Rows(t, conn, replaySchema)
 				for line := range strings.Lines("BEGIN\nSELECT name FROM customer WHERE id = 1 -> (Ada)\n" + script) {
 					statement, want, _ := strings.Cut(strings.TrimSpace(line), " -> ")
 					on := conn
@@ -178,9 +178,9 @@ func checkOutcome(t *testing.T, conn *pgx.Conn, mode pgx.QueryExecMode, statemen
 func TestReplayOfBatchInBlock(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	conn, other := s.Connect(t, ""), s.Connect(t, "")
-	sqltest.Run(t, conn, replaySchema)
+	sqltest.Rows(t, conn, replaySchema)
 	sqltest.Script(t, conn, "BEGIN -> BEGIN\nSELECT name FROM customer WHERE id = 1 -> (Ada)")
-	sqltest.Run(t, other, strings.TrimPrefix(payment, "other: "))
+	sqltest.Rows(t, other, strings.TrimPrefix(payment, "other: "))
 	var batch pgx.Batch
 	var before, after int
 	batch.Queue("SELECT balance FROM customer WHERE id = $1", 1).
@@ -192,7 +192,7 @@ func TestReplayOfBatchInBlock(t *testing.T) {
 	}
 	// A second replay must compare with the results that the client has received, and not with the first ones.
 	sqltest.Script(t, conn, "SELECT name FROM customer WHERE id = 2 -> (Bo)")
-	sqltest.Run(t, other, "UPDATE customer SET balance = 1 WHERE id = 2")
+	sqltest.Rows(t, other, "UPDATE customer SET balance = 1 WHERE id = 2")
 	sqltest.Script(t, conn, `
 		UPDATE customer SET balance = balance + 1 WHERE id = 2 -> UPDATE 1
 		COMMIT -> COMMIT

@@ -174,7 +174,7 @@ func TestDeferredUniquenessChecks(t *testing.T) {
 	for _, level := range []string{"serializable", "read committed"} {
 		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeCacheStatement} {
 			conn := s.Connect(t, "")
-			sqltest.Run(t, conn, "SET default_transaction_isolation = '"+level+`'; DROP TABLE IF EXISTS u;
+			sqltest.Rows(t, conn, "SET default_transaction_isolation = '"+level+`'; DROP TABLE IF EXISTS u;
 				CREATE TABLE u (id serial PRIMARY KEY, name text UNIQUE, parent int REFERENCES u)`)
 			for _, step := range [][2]string{
 				{"INSERT INTO u (name) VALUES ('a') RETURNING id", "(1)"},
@@ -249,15 +249,15 @@ var conflictScripts = map[string]string{
 func TestRetryRewindsSession(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	other, watcher := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz); INSERT INTO t VALUES (0, 0);
+	sqltest.Rows(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz); INSERT INTO t VALUES (0, 0);
 		CREATE TABLE log (note text); CREATE SEQUENCE s; CREATE SEQUENCE arrived`)
 	for name, script := range conflictScripts {
 		t.Run(name, func(t *testing.T) {
 			c, lines := n.Connect(t, ""), strings.SplitN(script+"\n", "\n", 3)
-			sqltest.Run(t, c, "UPDATE t SET n = 0; DELETE FROM log; ALTER SEQUENCE s RESTART CACHE 1")
-			sqltest.Run(t, c, "ALTER SEQUENCE arrived RESTART")
-			sqltest.Run(t, c, lines[0])
-			sqltest.Run(t, other, "BEGIN; SELECT FROM t FOR UPDATE")
+			sqltest.Rows(t, c, "UPDATE t SET n = 0; DELETE FROM log; ALTER SEQUENCE s RESTART CACHE 1")
+			sqltest.Rows(t, c, "ALTER SEQUENCE arrived RESTART")
+			sqltest.Rows(t, c, lines[0])
+			sqltest.Rows(t, other, "BEGIN; SELECT FROM t FOR UPDATE")
 			before, want, several := strings.Cut(lines[1], " -> ")
 			update := " UPDATE t SET n = (SELECT max(n) + 1 FROM t)"
 			if several {
@@ -270,12 +270,12 @@ func TestRetryRewindsSession(t *testing.T) {
 			for len(outcome) == 0 && sqltest.Rows(t, watcher, "SELECT is_called FROM arrived") == "f" {
 				wait.Pause()
 			}
-			sqltest.Run(t, other, "SELECT nextval('s'); UPDATE t SET n = 100, changed = clock_timestamp(); COMMIT")
+			sqltest.Rows(t, other, "SELECT nextval('s'); UPDATE t SET n = 100, changed = clock_timestamp(); COMMIT")
 			if got := <-outcome; got != want {
 				t.Fatalf("got %s, want %s", got, want)
 			}
 			sqltest.Script(t, c, lines[2]+"SELECT count(pg_advisory_unlock_all()) -> (1)")
-			sqltest.Run(t, c, "ROLLBACK")
+			sqltest.Rows(t, c, "ROLLBACK")
 		})
 	}
 }
@@ -286,10 +286,10 @@ func TestLongStatementBesideWriter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startVirtualNode(t)
 		c, writer := n.Connect(t, ""), n.Connect(t, "")
-		sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
+		sqltest.Rows(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
 		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable;
 		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader; SET ROLE reader`)
-		sqltest.Run(t, writer, "SET default_transaction_isolation = 'read committed'")
+		sqltest.Rows(t, writer, "SET default_transaction_isolation = 'read committed'")
 		var stop atomic.Bool
 		var done sync.WaitGroup
 		done.Go(func() {
@@ -322,12 +322,12 @@ func TestLongStatementInABlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startVirtualNode(t)
 		c, writer := n.Connect(t, ""), n.Connect(t, "")
-		sqltest.Run(t, c, "CREATE TABLE source AS SELECT 0 AS n")
+		sqltest.Rows(t, c, "CREATE TABLE source AS SELECT 0 AS n")
 		var stop atomic.Bool
 		var done sync.WaitGroup
 		done.Go(func() {
 			for !stop.Load() {
-				sqltest.Run(t, writer, "INSERT INTO source SELECT 1 FROM pg_sleep(0.005)")
+				sqltest.Rows(t, writer, "INSERT INTO source SELECT 1 FROM pg_sleep(0.005)")
 			}
 		})
 		got := sqltest.Run(t, c, `BEGIN;
@@ -345,7 +345,7 @@ func TestReservationLapses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startVirtualNode(t)
 		c, writer := n.Connect(t, ""), n.Connect(t, "")
-		sqltest.Run(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
+		sqltest.Rows(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
 		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader;
 		SET max_reservation_time = '300ms'; SET ROLE reader`)
 		sqltest.Script(t, c, "SET max_reservation_time = '1h' -> 42501")
@@ -379,17 +379,17 @@ func TestReservationLapses(t *testing.T) {
 func TestSequenceOrder(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	a, b := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, a, `CREATE TABLE ledger (id serial PRIMARY KEY); CREATE TABLE total (id int PRIMARY KEY, n int);
+	sqltest.Rows(t, a, `CREATE TABLE ledger (id serial PRIMARY KEY); CREATE TABLE total (id int PRIMARY KEY, n int);
 		INSERT INTO total VALUES (0, 0)`)
 	const draw, add = "INSERT INTO ledger DEFAULT VALUES RETURNING id", "UPDATE total SET n = n * 2 WHERE id = 0"
 	for other, want := range map[string]string{add: "COMMIT", draw + "; " + add: "40001"} {
-		sqltest.Run(t, a, "BEGIN; "+draw)
-		sqltest.Run(t, b, other)
+		sqltest.Rows(t, a, "BEGIN; "+draw)
+		sqltest.Rows(t, b, other)
 		sqltest.Script(t, a, add+" -> UPDATE 1\nCOMMIT -> "+want)
 	}
 	// The transaction that began first draws last, so it must not commit into the snapshot of the other.
-	sqltest.Run(t, b, "DELETE FROM ledger; COMMIT; BEGIN; SELECT FROM total")
-	sqltest.Run(t, a, "BEGIN; SELECT nextval('ledger_id_seq')")
+	sqltest.Rows(t, b, "DELETE FROM ledger; COMMIT; BEGIN; SELECT FROM total")
+	sqltest.Rows(t, a, "BEGIN; SELECT nextval('ledger_id_seq')")
 	sqltest.Script(t, b, draw+"; COMMIT -> COMMIT")
 	sqltest.Script(t, a, "SELECT count(*) FROM ledger -> (0)")
 }
@@ -399,13 +399,13 @@ func TestSequenceOrder(t *testing.T) {
 func TestInsertThenCount(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	a, b := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, a, `CREATE TABLE post (id int PRIMARY KEY, n int, sum numeric(9, 2), at timestamp(6), body text);
+	sqltest.Rows(t, a, `CREATE TABLE post (id int PRIMARY KEY, n int, sum numeric(9, 2), at timestamp(6), body text);
 		CREATE TABLE reply (id serial PRIMARY KEY, post int REFERENCES post); INSERT INTO post VALUES (1, 0, 0);
 		CREATE PROCEDURE bump(p int) LANGUAGE plpgsql AS 'BEGIN UPDATE post SET n = n + 1 WHERE id = p; END'`)
 	const insert, add = "INSERT INTO reply (post) VALUES (1) RETURNING id", "UPDATE post SET n = n + 1 WHERE id = 1"
 	check := func(begin, update string, commits bool) {
 		t.Helper()
-		sqltest.Run(t, a, begin+"; "+insert)
+		sqltest.Rows(t, a, begin+"; "+insert)
 		sqltest.Script(t, b, insert+"; "+add+" -> UPDATE 1")
 		got := sqltest.Run(t, a, update) + sqltest.Run(t, a, "COMMIT")
 		if strings.HasSuffix(got, "COMMIT") != commits || strings.Contains(got, "40001") == commits {
@@ -422,6 +422,6 @@ func TestInsertThenCount(t *testing.T) {
 	check("BEGIN", add+"; SELECT n FROM post WHERE id = 1", false)
 	check("BEGIN", "UPDATE post SET n = n + 1, sum = 5 WHERE id = 1", false)
 	check("BEGIN", "UPDATE post SET sum = n + 1 WHERE id = 1", false)
-	sqltest.Run(t, a, "ALTER TABLE post ADD CHECK (n > 0)")
+	sqltest.Rows(t, a, "ALTER TABLE post ADD CHECK (n > 0)")
 	check("BEGIN", add, false)
 }

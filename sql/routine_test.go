@@ -173,7 +173,7 @@ func TestManyNotices(t *testing.T) {
 // TestCallWithParameters calls a procedure that commits through the extended protocol.
 func TestCallWithParameters(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE t (n int);
+	sqltest.Rows(t, c, `CREATE TABLE t (n int);
 		CREATE PROCEDURE add(step int, OUT total bigint, INOUT label text) LANGUAGE plpgsql AS $$
 		BEGIN INSERT INTO t VALUES (step); COMMIT; total := sum(n) FROM t; label := label || '!'; END$$`)
 	for i, mode := range []pgx.QueryExecMode{

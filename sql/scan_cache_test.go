@@ -42,7 +42,7 @@ func TestScanCache(t *testing.T) {
 		"SELECT * FROM t WHERE g BETWEEN 3 AND 1990 ORDER BY g DESC, k DESC LIMIT 1500 OFFSET 4500",
 	} {
 		n.ScanCache.Clear()
-		sqltest.Run(t, a, "BEGIN; SELECT FROM t WHERE g = 0 FOR SHARE") // Such a transaction does not use the cache.
+		sqltest.Rows(t, a, "BEGIN; SELECT FROM t WHERE g = 0 FOR SHARE") // Such a transaction does not use the cache.
 		want := sqltest.Rows(t, a, query)
 		if sqltest.Run(t, a, "COMMIT"); n.ScanCache.Bytes() != 0 {
 			t.Errorf("%s: a transaction with locks has filled the cache", query)
@@ -62,37 +62,37 @@ func TestScanCache(t *testing.T) {
 			sqltest.Script(t, a, fmt.Sprintf("%s -> (%d)", query, want))
 		}
 		fill()
-		sqltest.Run(t, b, "UPDATE t SET v = 2 WHERE g = 7")
+		sqltest.Rows(t, b, "UPDATE t SET v = 2 WHERE g = 7")
 		total(6003)
 
 		fill()
-		sqltest.Run(t, a, "BEGIN; DELETE FROM t WHERE g = 7")
+		sqltest.Rows(t, a, "BEGIN; DELETE FROM t WHERE g = 7")
 		total(5997)
-		sqltest.Run(t, a, "ROLLBACK")
+		sqltest.Rows(t, a, "ROLLBACK")
 		total(6003)
 
 		// The cache is newer than the snapshot.
-		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM t WHERE g = 0")
-		sqltest.Run(t, b, "UPDATE t SET v = 1 WHERE g = 7")
+		sqltest.Rows(t, a, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM t WHERE g = 0")
+		sqltest.Rows(t, b, "UPDATE t SET v = 1 WHERE g = 7")
 		n.ScanCache.Clear()
 		sqltest.Script(t, b, "SELECT sum(v) FROM t -> (6000)")
 		total(6003)
-		sqltest.Run(t, a, "COMMIT")
+		sqltest.Rows(t, a, "COMMIT")
 
 		// The transaction that has made the copy commits a write at the copy's timestamp.
-		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+		sqltest.Rows(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
 		fill()
-		sqltest.Run(t, a, "UPDATE t SET v = 2 WHERE g = 7; COMMIT")
+		sqltest.Rows(t, a, "UPDATE t SET v = 2 WHERE g = 7; COMMIT")
 		total(6003)
 
 		// Reading the cache counts as reading the rows, so write skew is detected.
 		fill()
-		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+		sqltest.Rows(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
 		total(6003)
-		sqltest.Run(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(v) FROM t")
+		sqltest.Rows(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(v) FROM t")
 		sqltest.Script(t, b, "UPDATE t SET v = 1 WHERE g = 7; COMMIT -> COMMIT")
 		sqltest.Script(t, a, "UPDATE t SET v = 2 WHERE g = 8; COMMIT -> 40001")
-		sqltest.Run(t, a, "ROLLBACK")
+		sqltest.Rows(t, a, "ROLLBACK")
 	}
 
 	fill()

@@ -12,7 +12,7 @@ import (
 func TestAlterSequenceWithConcurrentUse(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	altering, other := s.Connect(t, ""), s.Connect(t, "")
-	sqltest.Run(t, other, "create table t (id int generated always as identity)")
+	sqltest.Rows(t, other, "create table t (id int generated always as identity)")
 	sqltest.Script(t, altering,
 		"begin; alter table t alter id set increment 2 -> ALTER TABLE\nselect nextval('t_id_seq') -> (1)")
 	sqltest.Script(t, other, "select nextval('t_id_seq') -> (1)")

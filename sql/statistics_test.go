@@ -54,7 +54,7 @@ func TestEachTypeHasStatistics(t *testing.T) {
 	tier.Integration(t)
 	c := sqlscript.StartNode(t).Connect(t, "")
 	for name := range strings.SplitSeq(sqltest.Rows(t, c, "SELECT name FROM pg_available_extensions"), ";") {
-		sqltest.Run(t, c, `CREATE EXTENSION IF NOT EXISTS "`+name+`" CASCADE`)
+		sqltest.Rows(t, c, `CREATE EXTENSION IF NOT EXISTS "`+name+`" CASCADE`)
 	}
 	runEach(t, c, userTypes)
 	all := sqltest.Rows(t, c, `SELECT format_type(oid, -1) FROM pg_type WHERE typtype <> 'p' AND typarray <> 0

@@ -13,7 +13,7 @@ import (
 func TestTransactions(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
-	sqltest.Run(t, c, "create table t(k int primary key, v int)")
+	sqltest.Rows(t, c, "create table t(k int primary key, v int)")
 	t.Run("several statements are one implicit transaction", func(t *testing.T) {
 		sqltest.Script(t, c, `
 			insert into t values (1, 1); select 1/0 -> 22012
@@ -113,8 +113,8 @@ func TestTransactions(t *testing.T) {
 func TestConflicts(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	a, b := s.Connect(t, ""), s.Connect(t, "")
-	sqltest.Run(t, a, "create table t(k int primary key, v int)")
-	sqltest.Run(t, a, "insert into t values (1, 0), (2, 0)")
+	sqltest.Rows(t, a, "create table t(k int primary key, v int)")
+	sqltest.Rows(t, a, "insert into t values (1, 0), (2, 0)")
 	t.Run("autocommit statements are retried", func(t *testing.T) {
 		const clients, each = 6, 25
 		var wait sync.WaitGroup

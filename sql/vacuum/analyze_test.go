@@ -38,9 +38,9 @@ func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 	const rows, analyses, turn = 500_000, 6, 100 * time.Millisecond
 	s := sqlscript.StartNode(b)
 	clients := []*pgx.Conn{s.Connect(b, ""), s.Connect(b, ""), s.Connect(b, ""), s.Connect(b, "")}
-	sqltest.Run(b, clients[0], "create table t (k int primary key, v text)")
+	sqltest.Rows(b, clients[0], "create table t (k int primary key, v text)")
 	sqltest.Rows(b, clients[0], fmt.Sprintf("insert into t select k, 'v' || k from generate_series(0, %d) k", rows-1))
-	sqltest.Run(b, clients[0], "analyze t")
+	sqltest.Rows(b, clients[0], "analyze t")
 	request := &analyze.Request{
 		Table: sqltest.TableOf(b, s, clients[0], "t"), Target: statistics.DefaultTarget, DB: s.DB, Live: rows,
 	}
@@ -93,9 +93,9 @@ func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 func TestAnalysisIsNotDoneTwice(t *testing.T) {
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
-	sqltest.Run(t, c, "create table t (k int primary key)")
-	sqltest.Run(t, c, "insert into t select generate_series(1, 1000)")
-	sqltest.Run(t, c, "analyze t")
+	sqltest.Rows(t, c, "create table t (k int primary key)")
+	sqltest.Rows(t, c, "insert into t select generate_series(1, 1000)")
+	sqltest.Rows(t, c, "analyze t")
 	id := sqltest.TableOf(t, s, c, "t").ID
 	payload, _ := json.Marshal(analyze.Payload{Table: id})
 	if err := analyze.Job(s.DB, s.Catalog, nil, nil)(t.Context(), &jobs.Job{Payload: payload}); err != nil {

@@ -71,7 +71,7 @@ func TestTraceAcrossNodes(t *testing.T) {
 	server := httptest.NewServer(spans)
 	defer server.Close()
 	c := StartCluster(t, 3, "--trace-endpoint="+server.URL, "--trace-sample-rate=0")
-	sqltest.Run(t, c.Nodes[0].Connect(t), "create table t (v text)")
+	sqltest.Rows(t, c.Nodes[0].Connect(t), "create table t (v text)")
 	const insert = "insert into t values ('private') /*traceparent='00-" + clientTrace + "-" + clientSpan +
 		"-01'*/ -> INSERT 0 1"
 	for _, n := range c.Nodes {

@@ -23,7 +23,7 @@ func TestIndexRecommendations(t *testing.T) {
 		create table part1 (a int, k int);
 		alter table parts attach partition part1 for values with (modulus 2, remainder 1);
 		insert into parts select k, b from t`)
-	sqltest.Run(t, c, "analyze")
+	sqltest.Rows(t, c, "analyze")
 	recommended := func(query string) (statements string) {
 		var plans []struct {
 			Indexes []struct{ Statement string } `json:"Index Recommendations"`
@@ -62,6 +62,6 @@ func TestIndexRecommendations(t *testing.T) {
 			recommended(query) != "" {
 			t.Errorf("%s: after %s the plan is %s", query, got, plan)
 		}
-		sqltest.Run(t, c, "rollback")
+		sqltest.Rows(t, c, "rollback")
 	}
 }
