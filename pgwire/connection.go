@@ -158,6 +158,7 @@ func (c *connection) serve() *pgerror.Error {
 		} else if !c.dispatch(kind, body) {
 			break
 		}
+		c.keepBind(kind, body)
 		if len(c.writer.out) > maxPipelinedBytes {
 			_ = c.writer.flush()
 		}
@@ -351,7 +352,6 @@ func (c *connection) extended(kind byte, body []byte) error {
 	case 'P':
 		return c.parse(&f)
 	case 'B':
-		c.keepBind(body)
 		return c.bindPortal(&f)
 	case 'E':
 		portal, limit := f.name(), f.int32()

@@ -32,9 +32,10 @@ type delegate struct {
 	// input is the rest of the last Input frame, and consumed counts those of the transaction.
 	input    []byte
 	consumed int64
-	// hasAsked is set once the gateway has been told that the delegate waits for the next frame, and mayBeAnswered if
-	// it was told so during COPY. The gateway may then send a frame at any time.
-	hasAsked, mayBeAnswered bool
+	// asked says whether the gateway has been told that the delegate waits for the next frame. mayBeAnswered is set
+	// if it has been told so during COPY, because it may then send a frame at any time.
+	asked         asking
+	mayBeAnswered bool
 	// woken ends a Read.
 	woken chan struct{}
 
@@ -44,6 +45,14 @@ type delegate struct {
 	// changes holds those for the next frame, unless a frame is being sent.
 	changes chan []forward.State
 }
+
+type asking uint8
+
+const (
+	notAsked asking = iota
+	askedForMessages
+	askedForData
+)
 
 // ServeLink serves a connection from the gateway of another node, until it is closed. Attach must have been called.
 func (s *Server) ServeLink(conn net.Conn) {
@@ -169,7 +178,7 @@ func (d *delegate) begin(f *forward.Frame) error {
 	if d.c == nil || d.link.Context().Err() != nil {
 		return errGatewayLost
 	}
-	d.input, d.consumed, d.hasAsked = f.Data, 1, false
+	d.input, d.consumed, d.asked = f.Data, 1, notAsked
 	return d.session.Load().Begin(f.Begin, f.Changes)
 }
 
@@ -191,10 +200,10 @@ func (d *delegate) serveMessages(bind []byte) *pgerror.Error {
 			return e
 		}
 		if len(d.input) == 0 && !c.reader.buffered() {
-			if !d.hasAsked {
+			if d.asked != askedForMessages {
 				d.stage(false)
 			}
-			if d.await(false) != nil {
+			if d.await(askedForMessages) != nil {
 				continue
 			}
 		}
@@ -246,7 +255,9 @@ func (d *delegate) ready() {
 	if isLast {
 		f.End, d.consumed = s.End(d.consumed > 1), 0
 	}
-	d.hasAsked = isDone
+	if isDone {
+		d.asked = askedForMessages
+	}
 	_ = c.writer.flushTo(func(out []byte) (int, error) {
 		f.Data = out
 		return len(out), d.send(f)
@@ -255,9 +266,10 @@ func (d *delegate) ready() {
 }
 
 // await waits for the next Input frame. It returns os.ErrDeadlineExceeded if it is woken first.
-func (d *delegate) await(isCopying bool) error {
-	if !d.hasAsked {
-		d.hasAsked, d.mayBeAnswered = true, isCopying
+func (d *delegate) await(what asking) error {
+	if d.asked != what {
+		isCopying := what == askedForData
+		d.asked, d.mayBeAnswered = what, d.mayBeAnswered || isCopying
 		// An error closes Frames.
 		_ = d.send(&forward.Frame{Kind: forward.Waiting, Consumed: d.consumed, Copying: isCopying})
 	}
@@ -267,7 +279,7 @@ func (d *delegate) await(isCopying bool) error {
 			d.terminate(errGatewayLost)
 			return io.EOF
 		}
-		d.input, d.hasAsked, d.mayBeAnswered = f.Data, false, false
+		d.input, d.asked, d.mayBeAnswered = f.Data, notAsked, false
 		d.consumed++
 		return nil
 	case <-d.woken:
@@ -278,7 +290,7 @@ func (d *delegate) await(isCopying bool) error {
 // Read implements net.Conn. The input consists of whole messages, so only COPY can find it empty.
 func (d *delegate) Read(p []byte) (int, error) {
 	if len(d.input) == 0 {
-		if err := d.await(true); err != nil {
+		if err := d.await(askedForData); err != nil {
 			return 0, err
 		}
 	}

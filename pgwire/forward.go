@@ -1,9 +1,11 @@
 package pgwire
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -22,7 +24,8 @@ const (
 // forwarded is what a connection knows of the messages that it has passed to a delegate. The gateway sends at most one
 // request at a time, which ends with a Query, a Sync or a FunctionCall, and the delegate answers each part of it.
 type forwarded struct {
-	// bind is the body of the last Bind that the session here has handled, or empty if that was too long.
+	// bind is the body of the Bind that the session here has just handled, or empty. The delegate repeats it, so
+	// nothing but Describe may have followed it.
 	bind, input []byte
 	// outlook covers the current request, of which parts have been sent. last is the kind of the last message.
 	outlook forward.Outlook
@@ -30,10 +33,10 @@ type forwarded struct {
 	last    byte
 	// owed is the number of ReadyForQuery messages for which the client waits. It can be 2 after COPY.
 	owed int
-	// effects has the effects of the statements and portals that the delegate has created, unless they are plain. Its
-	// keys begin with 'S' or 'P'. isUnnamedReplaced is set if the unnamed statement is among those.
-	effects           map[string]forward.Effect
-	isUnnamedReplaced bool
+	// effects has those of the statements and portals that the request creates, unless the gateway would assume the
+	// same anyway. Its keys begin with 'S' or 'P'. A message that fails ends the request, so they hold for all that
+	// run.
+	effects map[string]forward.Effect
 }
 
 // query handles a Query message. isForwarded is set if that includes the ReadyForQuery.
@@ -54,7 +57,8 @@ func (c *connection) execute(portal []byte, limit int64, body []byte) error {
 	if !errors.Is(err, forward.ErrForward) {
 		return err
 	}
-	if body == nil || len(c.forwarded.bind) == 0 {
+	bind := fields{body: c.forwarded.bind}
+	if bound := bind.name(); body == nil || bind.broken || !bytes.Equal(bound, portal) {
 		c.forwarder.Stay()
 	} else if c.beginForwarding('E', body, c.forwarded.bind) {
 		return nil
@@ -62,19 +66,29 @@ func (c *connection) execute(portal []byte, limit int64, body []byte) error {
 	return c.session.Execute(portal, limit)
 }
 
-// keepBind remembers the body of a Bind message.
-func (c *connection) keepBind(body []byte) {
+// keepBind is called after each message that the session here has handled.
+func (c *connection) keepBind(kind byte, body []byte) {
+	if kind == 'D' || kind == 'H' {
+		return
+	}
 	c.forwarded.bind = c.forwarded.bind[:0]
-	if c.forwarder != nil && len(body) <= maxForwardedBind {
+	if kind == 'B' && c.forwarder != nil && len(body) <= maxForwardedBind {
 		c.forwarded.bind = append(c.forwarded.bind, body...)
 	}
 }
 
 func (c *connection) beginForwarding(kind byte, body, bind []byte) bool {
-	w := &c.forwarded
-	w.outlook, w.parts, w.owed, w.isUnnamedReplaced = c.forwarder.Outlook(), 0, 0, false
-	clear(w.effects)
+	c.beginRequest()
+	if bind != nil {
+		c.note('B', bind)
+	}
 	return c.forward(kind, body, bind)
+}
+
+func (c *connection) beginRequest() {
+	w := &c.forwarded
+	w.outlook, w.parts, w.owed = c.forwarder.Outlook(), 0, 0
+	clear(w.effects)
 }
 
 // forward passes a message to the delegate, with the rest of its request as far as that has arrived, and the responses
@@ -90,6 +104,7 @@ func (c *connection) forward(kind byte, body, bind []byte) bool {
 	following := c.gather(kind, body)
 	isUnanswered := w.parts == 1
 	sendErr := f.Send(w.input, bind)
+	wantsData := false // The delegate waits for the data of COPY, but may also send notices.
 	for err := sendErr; err == nil && c.writer.err == nil; {
 		frame, isLast, receiveErr := f.Receive()
 		if err = receiveErr; err != nil {
@@ -97,10 +112,12 @@ func (c *connection) forward(kind byte, body, bind []byte) bool {
 		}
 		c.reader.begin, following, isUnanswered = c.reader.begin+following, 0, false
 		c.deliver(frame)
+		wantsData = (isLast && frame.Copying) || (wantsData && frame.Kind == forward.Output)
 		switch {
 		case c.writer.err != nil:
-		case isLast && frame.Copying:
-			err = c.forwardCopyData()
+		case wantsData && c.gatherCopyData():
+			wantsData, err = false, f.Send(w.input, nil)
+		case wantsData:
 		case isLast:
 			return true
 		}
@@ -126,14 +143,14 @@ func (c *connection) deliver(frame *forward.Frame) {
 	c.writer.out = append(c.writer.out, frame.Data...)
 	switch frame.Kind {
 	case forward.Output:
-		_ = c.writer.flush()
+		_ = c.writer.flushDuring(c.forwarder.Context()) // Receive then passes the cancel request on.
 	case forward.Terminate:
 		c.aborted = true
 	case forward.Ready:
 		c.ready()
 		w.owed--
-		if w.owed == 0 {
-			w.outlook, w.parts = c.forwarder.Outlook(), 0
+		if w.owed == 0 && strings.IndexByte("PBEDCH", w.last) < 0 { // These may have followed the data of COPY.
+			c.beginRequest()
 		}
 	case forward.Waiting:
 		if frame.Copying && w.last == 'S' { // COPY ignores it.
@@ -142,8 +159,9 @@ func (c *connection) deliver(frame *forward.Frame) {
 	}
 }
 
-// forwardCopyData sends the client's next messages during COPY FROM STDIN, unless the delegate speaks first.
-func (c *connection) forwardCopyData() error {
+// gatherCopyData puts the client's next messages during COPY FROM STDIN into the input. It returns false if Receive
+// has work to do first.
+func (c *connection) gatherCopyData() bool {
 	ctx, stop := c.forwarder.AwaitDelegate()
 	w := &c.forwarded
 	w.input = w.input[:0]
@@ -165,10 +183,7 @@ func (c *connection) forwardCopyData() error {
 		}
 	}
 	stop()
-	if len(w.input) == 0 {
-		return nil
-	}
-	return c.forwarder.Send(w.input, nil)
+	return len(w.input) > 0
 }
 
 // gather adds a message and the buffered rest of its request to the input. It returns the length of that rest, which
@@ -203,19 +218,23 @@ func (c *connection) note(kind byte, body []byte) (isLast bool) {
 		if effects := c.forwarder.Effects(string(f.text())); len(effects) > 0 {
 			effect = effects[0]
 		}
-		w.setEffect('S', name, effect)
-		w.isUnnamedReplaced = w.isUnnamedReplaced || len(name) == 0
+		w.setEffect('S', name, effect, c.forwarder.EffectOf(name))
 	case 'B':
 		portal, statement := f.name(), f.name()
 		effect, isKnown := w.effects["S"+string(statement)]
-		if !isKnown && (len(statement) > 0 || !w.isUnnamedReplaced) {
+		if !isKnown {
 			effect = c.forwarder.EffectOf(statement)
 		}
-		w.setEffect('P', portal, effect)
+		if !isKnown && !w.outlook.IsEmpty() && effect != forward.Plain && effect != forward.Commits {
+			effect = forward.Unknown // DEALLOCATE and PREPARE may have replaced the statement.
+		}
+		w.setEffect('P', portal, effect, c.forwarder.EffectOfPortals())
 	case 'E':
-		effect := w.effects["P"+string(f.name())]
+		effect, isKnown := w.effects["P"+string(f.name())]
 		if len(w.effects) == maxControlNames {
 			effect = forward.Unknown
+		} else if !isKnown {
+			effect = c.forwarder.EffectOfPortals()
 		}
 		w.outlook.Add(effect)
 	case 'F':
@@ -229,10 +248,10 @@ func (c *connection) note(kind byte, body []byte) (isLast bool) {
 	return isLast
 }
 
-func (w *forwarded) setEffect(kind byte, name []byte, effect forward.Effect) {
+func (w *forwarded) setEffect(kind byte, name []byte, effect, assumed forward.Effect) {
 	switch {
 	case len(w.effects) == maxControlNames:
-	case effect == forward.Plain:
+	case effect == forward.Plain && assumed == forward.Plain:
 		delete(w.effects, string(kind)+string(name))
 	case w.effects == nil:
 		w.effects = map[string]forward.Effect{string(kind) + string(name): effect}

@@ -85,6 +85,7 @@ func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
 	if !d.tx.HasBlock() && !b.Pipelined { // The first statement begins the transaction.
 		d.control.Follow(transaction.Idle)
 	}
+	d.activity.BackdateTransaction(d.types.TransactionTime)
 	d.local, d.remote, d.misplaced = 0, 0, nil
 	d.resumption = resumption{isSet: true, skip: int(b.Skip)}
 	d.activity.SetApplicationName(d.kept.Settings.Current.ApplicationName)
@@ -116,7 +117,9 @@ func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
 // Changes returns the changes of the session's state since the last call. isLast is set after End.
 func (d *Delegate) Changes(isLast bool) forward.State {
 	d.activity.SetApplicationName(d.kept.Settings.Current.ApplicationName)
-	return d.exportState(&d.shared, isLast)
+	out := d.exportState(&d.shared, isLast)
+	out.UnnamedEffect, out.HasControlPortal = d.kept.Statements.EffectOf(nil), d.kept.Portals.AnyControl()
+	return out
 }
 
 // CanEnd reports whether the gateway could go on with the session by itself.

@@ -66,8 +66,9 @@ type offer struct {
 // turn is the state of the exchange with the active delegate.
 type turn struct {
 	sent int64 // the number of Input frames of the transaction
-	// isAccepted or isRefused is set once the delegate has answered. isStranded is forward.State.Stranded.
-	isAccepted, isRefused, isStranded bool
+	// isAccepted or isRefused is set once the delegate has answered, and last is its latest state or nil.
+	isAccepted, isRefused bool
+	last                  *forward.State
 	// ctx is nil unless the gateway waits for the delegate. A cancel request ends it.
 	ctx context.Context
 	// early is a frame that has arrived during AwaitDelegate. giveUp is set once the session has been terminated.
@@ -194,8 +195,24 @@ func (f *Forwarder) Effects(text string) []forward.Effect {
 	return effects
 }
 
-// EffectOf returns the effect of a prepared statement that the gateway knows.
-func (f *Forwarder) EffectOf(name []byte) forward.Effect { return f.s.kept.Statements.EffectOf(name) }
+// EffectOf returns the effect that a prepared statement had at the last ReadyForQuery, or later.
+func (f *Forwarder) EffectOf(name []byte) forward.Effect {
+	if len(name) == 0 && f.active != nil && f.turn.last != nil {
+		return f.turn.last.UnnamedEffect
+	}
+	return f.s.kept.Statements.EffectOf(name)
+}
+
+// EffectOfPortals is EffectOf for any portal.
+func (f *Forwarder) EffectOfPortals() forward.Effect {
+	if f.active != nil && f.turn.last != nil && f.turn.last.HasControlPortal {
+		return forward.Unknown
+	}
+	return forward.Plain
+}
+
+// Context returns a context that ends when Receive has a cancel request to pass on.
+func (f *Forwarder) Context() context.Context { return f.turn.ctx }
 
 // Outlook returns that of a delegate which has been sent nothing more.
 func (f *Forwarder) Outlook() forward.Outlook { return forward.Outlook{InBlock: f.s.tx.HasBlock()} }
@@ -237,6 +254,8 @@ func (f *Forwarder) begin(frame *forward.Frame, bind []byte) (err error) {
 		f.links[node] = l
 	}
 	f.active = l
+	l.OnTerminate(s.activity.Terminate)
+	s.activity.TimeTransaction(false) // The delegate enforces transaction_timeout.
 	s.delegateNode.Store(int32(node))
 	frame.Changes = []forward.State{s.exportState(&l.shared, true)}
 	frame.Begin = &forward.Begin{
@@ -269,7 +288,8 @@ func (f *Forwarder) Receive() (frame *forward.Frame, isLast bool, err error) {
 		if err := s.importState(&f.active.shared, &frame.Changes[i]); err != nil {
 			s.Terminate(client.Error(err))
 		}
-		t.isStranded = frame.Changes[i].Stranded
+		t.last = &frame.Changes[i]
+		s.activity.TimeTransaction(false)
 	}
 	isLast = frame.Kind != forward.Output && frame.Consumed == t.sent
 	switch {
@@ -380,7 +400,10 @@ func (f *Forwarder) AwaitDelegate() (_ context.Context, stop func()) {
 func (f *Forwarder) endTurn() {
 	s := f.s
 	f.turn.ctx = nil
-	s.activity.TimeTransaction(s.tx.State != transaction.Idle)
+	if f.active == nil && s.tx.State != transaction.Idle {
+		s.activity.TimeTransaction(true)
+		s.activity.BackdateTransaction(s.types.TransactionTime)
+	}
 	s.types.Ctx = s.activity.EndStatement(s.tx.IdleState(), s.activity.Now())
 }
 
@@ -440,7 +463,7 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 	s.kept.Notifications.AfterCommit(false)
 	s.kept.Sequences.DropReserved()
 	s.kept.Statements.Remove("") // The delegate may have replaced it.
-	if t.isStranded {
+	if t.last != nil && t.last.Stranded {
 		s.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection because a part of its state was lost").
 			WithDetail("The session changed its dialect or created a temporary slot in a transaction on another node."))
 	}

@@ -249,8 +249,8 @@ var conflictScripts = map[string]string{
 func TestRetryRewindsSession(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	other, watcher := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Rows(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz); INSERT INTO t VALUES (0, 0);
-		CREATE TABLE log (note text); CREATE SEQUENCE s; CREATE SEQUENCE arrived`)
+	sqltest.Rows(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz);
+		INSERT INTO t VALUES (0, 0); CREATE TABLE log (note text); CREATE SEQUENCE s; CREATE SEQUENCE arrived`)
 	for name, script := range conflictScripts {
 		t.Run(name, func(t *testing.T) {
 			c, lines := n.Connect(t, ""), strings.SplitN(script+"\n", "\n", 3)

@@ -341,11 +341,11 @@ func (t *Txn) MayBlockOthers() bool {
 	return t.txn.Key != nil
 }
 
-// IsUnused reports whether nothing depends on the transaction or on its snapshot.
+// IsUnused reports whether nothing depends on the transaction or on its snapshot, apart from its locks on names.
 func (t *Txn) IsUnused() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.hasNoReadsLocked() && t.buffer.empty() && !t.hasIntents && t.txn.Key == nil && !t.pinned
+	return t.hasNoReadsLocked() && t.buffer.empty() && !t.hasIntents && t.lockedKeys == 0 && !t.pinned
 }
 
 // gateway returns the value of kvpb.Header.Gateway for the transaction's reads and writes.

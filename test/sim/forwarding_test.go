@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -146,6 +147,7 @@ func TestDelegateHasTheStateOfItsSession(t *testing.T) {
 			expect(t, state.create, c.forward(s, "UPDATE t SET v = 1 WHERE k = 1; "+state.show), state.want)
 		}
 		s := connectTo(t, c.Cluster, 1)
+		c.observer.rows("BEGIN; LOCK t; COMMIT") // For some time, its readers then lock it in the cluster.
 		s.rows("BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY")
 		shown := `SELECT now(), pg_backend_pid(), inet_client_port(), current_setting('transaction_isolation'),
 			current_setting('transaction_read_only'), current_setting('app.user')`
@@ -170,6 +172,7 @@ func TestLostResponses(t *testing.T) {
 		{false, "BEGIN; " + update, "40001 E", 0},
 		{false, "BEGIN; " + update + "; COMMIT", "40003 I", 1},
 		{false, "SELECT FROM t a JOIN t b ON b.k = a.v WHERE a.k = #", "<nil> I", 0},
+		{false, "SELECT FROM t WHERE k = #; " + update, "40003 I", 1},
 		{true, update, "40001 E", 0},
 		{true, "SELECT '; COMMIT'", "40001 E", 0},
 		{true, "/* ; */ END", "40003 I", 1},
@@ -198,6 +201,110 @@ func TestLostResponses(t *testing.T) {
 			expect(t, one.text, waits[i](), one.want)
 			expect(t, one.text, c.observer.rows(fmt.Sprint("SELECT v FROM t WHERE k = ", i+1)), fmt.Sprint(one.commits))
 		}
+	})
+}
+
+// send sends messages, and returns a summary of the responses up to the next ReadyForQuery.
+func (s placementSession) send(messages ...pgproto3.FrontendMessage) (summary string) {
+	c := s.conn.PgConn()
+	for _, m := range messages {
+		c.Frontend().Send(m)
+	}
+	expect(s.t, "sending", codeOf(c.Frontend().Flush()), "<nil>")
+	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+	defer cancel()
+	for {
+		switch m, err := c.ReceiveMessage(ctx); m := m.(type) {
+		case nil:
+			return summary + codeOf(err)
+		case *pgproto3.ErrorResponse:
+			summary += m.Code + " "
+		case *pgproto3.CommandComplete:
+			summary += string(m.CommandTag) + " "
+		case *pgproto3.ReadyForQuery:
+			return summary + string(m.TxStatus)
+		}
+	}
+}
+
+// running returns the messages that run a statement, and then Sync. It is prepared first unless text is empty.
+func running(name, text string) (messages []pgproto3.FrontendMessage) {
+	if text != "" {
+		messages = append(messages, &pgproto3.Parse{Name: name, Query: text})
+	}
+	return append(messages, &pgproto3.Bind{PreparedStatement: name}, &pgproto3.Execute{}, &pgproto3.Sync{})
+}
+
+// The gateway must know which statement a name stands for when it judges whether a lost request could commit.
+func TestLostResponsesOfPreparedStatements(t *testing.T) {
+	type messages = []pgproto3.FrontendMessage
+	prepare := func(name, text string) messages {
+		return messages{&pgproto3.Parse{Name: name, Query: text}, &pgproto3.Sync{}}
+	}
+	cases := []struct {
+		before []messages
+		lost   messages
+		want   string
+	}{
+		{nil, running("", "COMMIT"), "40003 I"},
+		{nil, running("", "SELECT 1"), "40001 E"},
+		{[]messages{prepare("", "COMMIT")}, running("", ""), "40003 I"},
+		{[]messages{prepare("s", "COMMIT")}, running("s", ""), "40003 I"},
+		{[]messages{prepare("s", "COMMIT"), prepare("s", "ROLLBACK")}, running("s", ""), "40003 I"},
+		{[]messages{prepare("s", "ROLLBACK")}, running("s", ""), "ROLLBACK I"},
+		{
+			[]messages{prepare("s", "ROLLBACK")},
+			append(messages{&pgproto3.Close{ObjectType: 'S', Name: "s"}}, running("s", "SELECT 1")...), "40001 E",
+		},
+		{
+			[]messages{{&pgproto3.Parse{Query: "COMMIT"}, &pgproto3.Bind{DestinationPortal: "p"}, &pgproto3.Sync{}}},
+			messages{&pgproto3.Execute{Portal: "p"}, &pgproto3.Sync{}}, "40003 E",
+		},
+	}
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		var sessions []placementSession
+		for i, one := range cases {
+			sessions = append(sessions, c.begin(i+1))
+			for _, request := range one.before {
+				sessions[i].send(request...)
+			}
+		}
+		c.Network.SetQuality(c.holder.Name, c.gateway.Name, network.Quality{Latency: 300 * time.Millisecond})
+		var clients sync.WaitGroup
+		for i, one := range cases {
+			clients.Go(func() { expect(t, fmt.Sprint("case ", i), sessions[i].send(one.lost...), one.want) })
+		}
+		time.Sleep(200 * time.Millisecond)
+		c.Network.Cut(c.holder.Name, c.gateway.Name)
+		c.holder.Kill()
+		clients.Wait()
+	})
+}
+
+// The delegate binds the portal again, which must give the same values.
+func TestForwardedPortalKeepsItsValues(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("ROLLBACK; BEGIN; SET timezone = 'UTC'")
+		s.send(&pgproto3.Parse{Name: "s", Query: "UPDATE t SET v = extract(epoch FROM $1::timestamptz) WHERE k = 1"},
+			&pgproto3.Bind{DestinationPortal: "p", PreparedStatement: "s", Parameters: [][]byte{[]byte("1970-01-01")}},
+			&pgproto3.Sync{})
+		s.rows("SET timezone = 'Asia/Tokyo'")
+		expect(t, "Execute", s.send(&pgproto3.Execute{Portal: "p"}, &pgproto3.Sync{}), "UPDATE 1 T")
+		expect(t, "the value", s.rows("SELECT v FROM t WHERE k = 1"), "0")
+	})
+}
+
+func TestForwardedTransactionTimeout(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("ROLLBACK; SET transaction_timeout = '5s'")
+		c.forward(s, `BEGIN; UPDATE t SET v = 1 WHERE k = 1; SELECT pg_sleep(3); COMMIT;
+			BEGIN; SELECT pg_sleep(3); END`)
+		s.rows("BEGIN; SELECT pg_sleep(3)")
+		s.rows("UPDATE t SET v = 1 WHERE k = 1")
+		began := time.Now()
+		expect(t, "the idle block", fmt.Sprint(s.send(), " ", time.Since(began).Round(time.Second)), "25P04 2s")
 	})
 }
 
@@ -256,6 +363,15 @@ func TestForwardedSessionsAreVisible(t *testing.T) {
 		waiting.rows("COMMIT")
 		expect(t, "the returned session", c.observer.rows(activity), "idle,COMMIT,{}")
 
+		c.observer.rows("SET lock_timeout = '5s'")
+		c.forward(waiting, "BEGIN; UPDATE t SET v = 1 WHERE k = 2")
+		client := waiting.conn.PgConn().Frontend()
+		client.Send(&pgproto3.Query{String: "SELECT repeat('x', 1000) FROM generate_series(1, 100000)"})
+		expect(t, "the large query", codeOf(client.Flush()), "<nil>")
+		time.Sleep(time.Second)
+		c.observer.rows(fmt.Sprintf("SELECT pg_cancel_backend(%d); SELECT FROM t WHERE k = 2 FOR UPDATE", pid))
+		expect(t, "a client that has not been reading", waiting.send(), "57014 E")
+
 		snapshot := holding.rows("SELECT pg_export_snapshot()")
 		c.observer.rows("BEGIN; SET TRANSACTION SNAPSHOT '" + snapshot + "'; COMMIT")
 		c.observer.rows(fmt.Sprintf("SELECT pg_terminate_backend(%d, 5000)", holding.conn.PgConn().PID()))
@@ -294,34 +410,33 @@ func TestForwardedCopy(t *testing.T) {
 			fmt.Fprintf(data, "%d\t0\n", 1000+k)
 		}
 		// PgConn.CopyFrom waits for a mutex, which stops virtual time.
-		copyFrom := func(text string, pause time.Duration) (result string) {
-			s.rows("SAVEPOINT a; SET LOCAL statement_timeout = '5s'")
-			client := s.conn.PgConn().Frontend()
-			client.Send(&pgproto3.Query{String: "COPY t FROM STDIN"})
+		const statement = "COPY t FROM STDIN"
+		dataOf := func(text string) (messages []pgproto3.FrontendMessage) {
 			for part := range slices.Chunk([]byte(text), 1000) {
-				client.Send(&pgproto3.CopyData{Data: part})
+				messages = append(messages, &pgproto3.CopyData{Data: part})
 			}
-			expect(t, "the data", codeOf(client.Flush()), "<nil>")
-			time.Sleep(pause)
-			client.Send(&pgproto3.CopyDone{})
-			expect(t, "the end of the data", codeOf(client.Flush()), "<nil>")
-			for {
-				switch m, err := s.conn.PgConn().ReceiveMessage(t.Context()); m := m.(type) {
-				case nil:
-					t.Fatal(err)
-				case *pgproto3.ErrorResponse:
-					result = m.Code
-					defer s.rows("ROLLBACK TO a")
-				case *pgproto3.CommandComplete:
-					result = string(m.CommandTag)
-				case *pgproto3.ReadyForQuery:
-					return result
-				}
-			}
+			return append(messages, &pgproto3.CopyDone{})
 		}
-		expect(t, "bad data", copyFrom("x\t0\n"+data.String(), 0), "22P02")
-		expect(t, "a silent client", copyFrom("999\t0\n", time.Minute), "57014")
-		expect(t, "good data", copyFrom(data.String(), 0), "COPY 5000")
+		s.rows(`CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN RAISE NOTICE ''x''; RETURN NULL; END';
+			CREATE TRIGGER slowly BEFORE INSERT ON t EXECUTE FUNCTION slowly();
+			SET LOCAL statement_timeout = '5s'; SAVEPOINT a`)
+		for _, protocol := range [][2][]pgproto3.FrontendMessage{
+			{running("", statement), {&pgproto3.Sync{}}}, {{&pgproto3.Query{String: statement}}, nil},
+		} {
+			copyFrom := func(pause time.Duration, text string) string {
+				s.rows("ROLLBACK TO a")
+				for _, m := range protocol[0] {
+					s.conn.PgConn().Frontend().Send(m)
+				}
+				expect(t, "the statement", codeOf(s.conn.PgConn().Frontend().Flush()), "<nil>")
+				time.Sleep(pause)
+				return s.send(append(dataOf(text), protocol[1]...)...)
+			}
+			expect(t, "bad data", copyFrom(0, "x\t0\n"+data.String()), "22P02 E")
+			expect(t, "a silent client", copyFrom(time.Minute, "999\t0\n"), "57014 E")
+			expect(t, "data after a notice", copyFrom(2*time.Second, data.String()), "COPY 5000 T")
+		}
 		var out strings.Builder
 		_, err := s.conn.PgConn().CopyTo(t.Context(), &out, "COPY (SELECT * FROM t WHERE k >= 1000) TO STDOUT")
 		expect(t, "the output", fmt.Sprint(err, out.String() == data.String()), "<nil> true")

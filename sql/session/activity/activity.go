@@ -456,6 +456,14 @@ func (a *Activity) TimeTransaction(inTransaction bool) {
 	}
 }
 
+// BackdateTransaction makes the timer of transaction_timeout count from a timestamptz, if it is running. Only the
+// session's goroutine may call it.
+func (a *Activity) BackdateTransaction(began int64) {
+	if a.transactionTimer != nil {
+		a.transactionTimer.Reset(a.transactionLimit - time.Duration(a.Now()-began)*time.Microsecond)
+	}
+}
+
 // LimitTransactions sets transaction_timeout. As in PostgreSQL, a timer that is running ignores any new value except 0.
 // Only the session's goroutine may call it.
 func (a *Activity) LimitTransactions(limit time.Duration) {

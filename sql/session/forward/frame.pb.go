@@ -138,6 +138,9 @@ type State struct {
 	Stranded bool
 	// Unnamed is portal.Set.Unnamed.
 	Unnamed int64
+	// UnnamedEffect is that of the unnamed statement. HasControlPortal is set if a portal's effect is not Plain.
+	UnnamedEffect    Effect
+	HasControlPortal bool
 }
 
 // Settings has three lists of changes, which follow each other. They lead to the values at the start of the
@@ -450,6 +453,8 @@ func (m *State) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 8, m.OnCommit)
 	b = wire.AppendBool(b, 9, m.Stranded)
 	b = wire.AppendInt(b, 10, m.Unnamed)
+	b = wire.AppendUint(b, 11, uint64(m.UnnamedEffect))
+	b = wire.AppendBool(b, 12, m.HasControlPortal)
 	return b
 }
 
@@ -481,6 +486,10 @@ func (m *State) Unmarshal(b []byte) error {
 			m.Stranded = d.Bool()
 		case 10:
 			m.Unnamed = d.Int()
+		case 11:
+			m.UnnamedEffect = Effect(d.Uint())
+		case 12:
+			m.HasControlPortal = d.Bool()
 		}
 	}
 	return d.Err()

@@ -73,6 +73,9 @@ func (o *Outlook) Add(e Effect) {
 	}
 }
 
+// IsEmpty reports whether there has been no statement.
+func (o *Outlook) IsEmpty() bool { return o.statements == 0 }
+
 // IsSingle reports whether there has been exactly one statement.
 func (o *Outlook) IsSingle() bool { return o.statements == 1 }
 

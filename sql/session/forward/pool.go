@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Cluster is what forwarding needs to know of the other nodes. It must be safe for concurrent use.
@@ -60,6 +61,8 @@ type PooledLink struct {
 	// request is the context of the delegate's last Request, and cancelRequest ends it.
 	request       context.Context
 	cancelRequest context.CancelFunc
+	// terminate is the argument of the last call of OnTerminate, or nil.
+	terminate func(*pgerror.Error)
 }
 
 // Pause makes Accepts false for a node during some time.
@@ -163,11 +166,11 @@ func (l *PooledLink) Claim() bool {
 	return true
 }
 
-// Release undoes Claim.
+// Release undoes Claim and OnTerminate.
 func (l *PooledLink) Release() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.claimed = false
+	l.claimed, l.terminate = false, nil
 }
 
 func (l *PooledLink) expire() {
@@ -200,16 +203,27 @@ func (l *PooledLink) Discard() {
 }
 
 func (l *PooledLink) intercept(f *Frame) bool {
-	if f.Kind != Request && f.Kind != Cancel {
+	if f.Kind != Request && f.Kind != Cancel && f.Kind != Terminate {
 		return false
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if f.Kind == Terminate && l.terminate != nil {
+		l.terminate(f.Failure.Err())
+	}
 	l.cancelRequest()
 	if f.Kind == Request {
 		l.request, l.cancelRequest = context.WithCancel(l.ctx)
 	}
 	return f.Kind == Cancel
+}
+
+// OnTerminate sets the function that is called as soon as the delegate's session ends by itself, as after a timeout. It
+// must not block.
+func (l *PooledLink) OnTerminate(terminate func(*pgerror.Error)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.terminate = terminate
 }
 
 // RequestContext returns a context that ends when the delegate cancels its last Request, or the link breaks.

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/forward"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -67,6 +68,11 @@ func (ps *Set) AnyReading() bool { return ps.any(func(p *Portal) bool { return p
 
 // AnyCursor reports whether there is a cursor.
 func (ps *Set) AnyCursor() bool { return ps.any(func(p *Portal) bool { return p.cursor != nil }) }
+
+// AnyControl reports whether a portal would begin or end a transaction.
+func (ps *Set) AnyControl() bool {
+	return ps.any(func(p *Portal) bool { return forward.EffectOf(p.Prepared.Statement.AST) != forward.Plain })
+}
 
 // AnyNewHoldable reports whether the transaction has declared a cursor WITH HOLD.
 func (ps *Set) AnyNewHoldable() bool {

@@ -239,13 +239,16 @@ func (p *Prepared) WasTold(columns []plan.ResultColumn) bool {
 	})
 }
 
-// Effects returns the effects of the statements of a query string. Several plain ones may count as one.
+// Effects returns the effects of the statements of a query string. Several plain ones may count as two.
 func (ss *Set) Effects(text string) []forward.Effect {
 	if (ss.Settings.Current.BackslashEscapes || ss.Types.ClientEncoding.Converts()) && strings.Contains(text, `\`) {
 		return []forward.Effect{forward.Unknown} // The text would have to be converted first.
 	}
 	if !postgres.AnyBeginsWith(text, "begin", "start", "commit", "end", "rollback", "abort", "prepare") {
-		return onlyPlain
+		if strings.Contains(strings.TrimRight(text, "; \n"), ";") {
+			return twoPlain
+		}
+		return twoPlain[:1]
 	}
 	list, err := ss.ParseNested(ss.Types.Ctx, text)
 	if err != nil {
@@ -258,7 +261,7 @@ func (ss *Set) Effects(text string) []forward.Effect {
 	return effects
 }
 
-var onlyPlain = []forward.Effect{forward.Plain}
+var twoPlain = []forward.Effect{forward.Plain, forward.Plain}
 
 // EffectOf returns the effect of a prepared statement, which need not exist.
 func (ss *Set) EffectOf(name []byte) forward.Effect {
