@@ -12,11 +12,12 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/advisory"
 	"github.com/cairndb/cairn/sql/session/client"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func newActivity(t *testing.T) *Activity {
 	a := &Activity{
-		Clock: hlc.NewClock(hlc.SystemClock, 0), Client: client.Silent{}, Request: &client.Request{},
+		Types: &types.Context{}, Client: client.Silent{}, Request: &client.Request{},
 		Advisory: &advisory.Locks{},
 	}
 	a.Init()
