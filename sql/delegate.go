@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -117,6 +118,9 @@ func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
 // Changes returns the changes of the session's state since the last call. isLast is set after End.
 func (d *Delegate) Changes(isLast bool) forward.State {
 	d.activity.SetApplicationName(d.kept.Settings.Current.ApplicationName)
+	if !isLast && faultinject.Broken(faultinject.StatePrecedesOutput) {
+		return forward.State{Status: uint64(d.tx.State), Time: d.activity.Now(), Began: d.types.TransactionTime}
+	}
 	out := d.exportState(&d.shared, isLast)
 	out.UnnamedEffect, out.HasControlPortal = d.kept.Statements.EffectOf(nil), d.kept.Portals.AnyControl()
 	return out

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -452,7 +453,8 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 	defer f.endTurn()
 	f.discard()
 	hasNotRun := isUnanswered && (sendErr != nil || t.isRefused)
-	if !t.isAccepted && (hasNotRun || (f.offer.isHarmless && o.IsSingle())) {
+	mayRunAgain := (f.offer.isHarmless && o.IsSingle()) || faultinject.Broken(faultinject.OnlyReadsRunAgain)
+	if !t.isAccepted && (hasNotRun || mayRunAgain) {
 		f.pool.Pause(f.offer.target, refusalPause)
 		f.Stay()
 		return nil
@@ -468,7 +470,7 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 			WithDetail("The session changed its dialect or created a temporary slot in a transaction on another node."))
 	}
 	e, rollsBack := o.Error(), isUnanswered && o.OnlyRollsBack() && s.tx.HasBlock()
-	if o.InBlock || rollsBack {
+	if (o.InBlock || rollsBack) && !faultinject.Broken(faultinject.LostBlocksStayFailed) {
 		s.control.FailWithoutSavepoints(e)
 	} else {
 		s.kept.Portals.CloseAll()

@@ -310,6 +310,14 @@ const (
 	// LostCommitsAreUnknown requires error 40003 if the link to a delegate breaks after a commit may have been sent. If
 	// it is broken, the error is 40001.
 	LostCommitsAreUnknown
+	// OnlyReadsRunAgain allows a gateway to repeat a lost request only if that has no effects. If it is broken, it
+	// repeats any first request.
+	OnlyReadsRunAgain
+	// LostBlocksStayFailed requires a failed block after the loss of a delegate. If it is broken, the block ends.
+	LostBlocksStayFailed
+	// StatePrecedesOutput requires a gateway to know the changes of a session before its client does. If it is broken,
+	// it learns of them only at the end of the forwarding.
+	StatePrecedesOutput
 	count
 )
 
@@ -428,6 +436,9 @@ var names = [count]string{
 	HealthFollowsProgress:        "a range is healthy once its replicas have caught up",
 	UnreadyNodesServe:            "a draining node serves while it is unready",
 	LostCommitsAreUnknown:        "the outcome of a lost delegate's commit is unknown",
+	OnlyReadsRunAgain:            "a gateway repeats only reads",
+	LostBlocksStayFailed:         "the block of a lost delegate stays failed",
+	StatePrecedesOutput:          "a gateway learns of a session's changes before its client",
 }
 
 // String returns a short description of the rule.

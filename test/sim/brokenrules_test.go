@@ -211,7 +211,6 @@ var brokenRules = []brokenRule{
 	{faultinject.RestoresStayInTimeline, timelines("one node", 1, nemesis.Plan{})},
 	{faultinject.SchedulesFollowRenames, timelines("one node", 1, nemesis.Plan{})},
 	{faultinject.StreamsStayInTimeline, timelines("one node", 1, nemesis.Plan{})},
-	{faultinject.LostCommitsAreUnknown, lostCommits()},
 	{faultinject.CronCommitsNeedPermit, cronJobs(nemesis.Kill, nemesis.Stop)},
 	{faultinject.CopiesReadOneSnapshot, branches(nemesis.Kill)},
 	{faultinject.StrangersAreIgnored, mistaken("", nemesis.ReusedAddress)},
@@ -221,6 +220,15 @@ var brokenRules = []brokenRule{
 	{faultinject.RowLocksOrderCommits, busy(1, lockOrder)},
 	{faultinject.AdvisoryLocksOrderCommits, busy(1, lockOrder)},
 	{faultinject.SnapshotsAvoidNewerIndexes, leisurely(foreignKeys)},
+}
+
+// directedTests has the rules whose violation is detected by a simulation with a fixed script. Random workloads keep
+// little state in their sessions, and send no pipelines.
+var directedTests = map[faultinject.Rule]func(*testing.T){
+	faultinject.LostCommitsAreUnknown: TestLostResponses,
+	faultinject.OnlyReadsRunAgain:     TestLostResponses,
+	faultinject.LostBlocksStayFailed:  TestLostPipeline,
+	faultinject.StatePrecedesOutput:   TestSessionSurvivesItsDelegate,
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.
@@ -256,6 +264,12 @@ func TestWithRuleBroken(t *testing.T) {
 	number, err := strconv.Atoi(os.Getenv(breakVariable))
 	if err != nil {
 		t.Skip("run by TestBrokenRulesAreNoticed")
+	}
+	if test := directedTests[faultinject.Rule(number)]; test != nil {
+		fmt.Println("trying seed 1")
+		faultinject.Break(faultinject.Rule(number))
+		test(t)
+		return
 	}
 	at := slices.IndexFunc(brokenRules, func(b brokenRule) bool { return int(b.rule) == number })
 	if at < 0 {
