@@ -112,6 +112,11 @@ func TestExistsThatMayFailIsHashed(t *testing.T) {
 	}
 	sqltest.Script(t, c, `
 		SELECT bool_or(EXISTS (SELECT FROM b WHERE b.s ~ 'x' AND b.k = 10 / (a.id - 7))) FROM a -> (f)`)
+	sqltest.Rows(t, c, `CREATE FUNCTION unready(int) RETURNS int STABLE LANGUAGE plpgsql
+		AS 'BEGIN RAISE object_not_in_prerequisite_state; END'`)
+	sqltest.Script(t, c, `
+		SELECT bool_or(EXISTS (SELECT FROM b WHERE b.s ~ 'x' AND b.k = unready(a.id))) FROM a -> (f)
+		SELECT bool_or(unready(a.id) IN (SELECT k FROM b WHERE b.s ~ 'x')) FROM a -> (f)`)
 }
 
 func TestBoundsFailOnlyWhereTheyAreUsed(t *testing.T) {
@@ -157,5 +162,34 @@ func TestInnerHedgeIgnoresTheBudgetOfTheOuterOne(t *testing.T) {
 		AND (SELECT y.id FROM y WHERE y.k < 2 AND y.k > 1 / x.k ORDER BY y.id LIMIT 1) > 0 ORDER BY id LIMIT 1`
 	if got := sqltest.Run(t, c, nested); got != "22012" {
 		t.Errorf("nested hedges end with %s", got)
+	}
+}
+
+func TestHedgeReturnsTheRowsBeforeAnError(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Rows(t, c, `CREATE TABLE h (id int PRIMARY KEY, k int, z int); CREATE INDEX ON h (k);
+		INSERT INTO h SELECT g, CASE WHEN g <= 6 OR g > 19850 THEN 1 ELSE 2 + g % 40 END, (g <> 3)::int
+		FROM generate_series(1, 20000) g; ANALYZE h`)
+	sqltest.Script(t, c, `
+		SELECT * FROM (SELECT id, 1 / z FROM h WHERE k < 2 ORDER BY id LIMIT 3) s LIMIT 1 -> (1,1)
+		SELECT * FROM (SELECT id FROM h WHERE k < 2 AND 1 / z > 0 ORDER BY id LIMIT 3) s LIMIT 2 -> (1;2)
+		SELECT id, 1 / z FROM h WHERE k < 2 ORDER BY id LIMIT 3 -> 22012`)
+}
+
+// An uncorrelated IN reads its query once, whatever the types.
+func TestInIsHashedForAllTypes(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Rows(t, c, `CREATE TABLE a AS SELECT nullif(i, 5) k FROM generate_series(1, 300) i;
+		CREATE TABLE b AS SELECT nullif(2 * i, 8) k FROM generate_series(1, 300) i; CREATE INDEX ON a (k)`)
+	for _, casts := range [][2]string{
+		{"int", "int"}, {"int", "int8"}, {"int8", "int2"}, {"int", "numeric"}, {"numeric", "int"}, {"float8", "float8"},
+		{"text::varchar", "text"}, {"text::jsonb", "text::jsonb"}, {"text::interval", "text::interval"},
+	} {
+		query := fmt.Sprintf(`SELECT count(e), count(*) FILTER (WHERE e)
+			FROM (SELECT k::%s IN (SELECT k::%s FROM b) e FROM a OFFSET 0) x`, casts[0], casts[1])
+		var got string
+		if read := entriesRead(t, c, func() { got = sqltest.Rows(t, c, query) }); got != "149,149" || read > 1500 {
+			t.Errorf("%s returns %s after %d entries", query, got, read)
+		}
 	}
 }

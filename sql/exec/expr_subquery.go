@@ -54,9 +54,10 @@ type subquery struct {
 	hashed     bool
 	hashColumn int
 	set        valueSet
-	// rows takes the place of set for "= ANY" on several columns. It is nil otherwise.
-	rows  *rowSet
-	inSet bool // all values fitted in the set
+	// rows takes the place of set for "= ANY" on several columns or other types. It is nil otherwise.
+	rows    *rowSet
+	inSet   bool // all values fitted in the set
+	isEmpty bool // there were none
 	// tentative is plan.Subquery.Tentative. asked counts the rows that have needed its value in the execution askedIn.
 	tentative bool
 	asked     int
@@ -185,7 +186,7 @@ func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 	if !ok1 || !ok2 || left.ID != e.Placeholders[0] || inner.find(right.ID) < 0 || kindOf(right.T) != kindOf(left.T) {
 		return
 	}
-	q.hashed, q.hashColumn = true, inner.find(right.ID)
+	q.hashed, q.hashColumn, q.rows = true, inner.find(right.ID), nil
 	q.set.t = left.T
 }
 
@@ -200,24 +201,27 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if r.n == 0 {
 		return &q.out, nil
 	}
+	if (q.hashed || q.rows != nil) && !q.ready {
+		if err := q.prepareSet(r.n); err != nil {
+			return nil, err
+		}
+	}
+	switch hasSet := q.ready && q.inSet; {
+	case hasSet && q.isEmpty: // As in PostgreSQL, the left operands are not evaluated.
+		return q.same(r, types.Bool(false)), nil
+	case q.tentative && !hasSet:
+		return q.same(r, types.DNull), nil
+	}
 	q.leftRows = q.leftRows[:0]
 	for _, l := range q.left {
 		v, err := l.eval(b, r)
 		if q.tentative && isRowError(err) { // The original subquery may never evaluate the key.
-			for n := range r.n {
-				q.out.SetNull(r.at(n))
-			}
-			return &q.out, nil
+			return q.same(r, types.DNull), nil
 		}
 		if err != nil {
 			return nil, err
 		}
 		q.leftRows = append(q.leftRows, v)
-	}
-	if (q.hashed || q.rows != nil) && !q.ready {
-		if err := q.prepareSet(r.n); err != nil {
-			return nil, err
-		}
 	}
 	if q.hashed && q.inSet {
 		return &q.out, q.set.contains(q.rt, &q.out, q.leftRows[0], r, false)
@@ -232,6 +236,14 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		q.out.Set(i, d)
 	}
 	return &q.out, nil
+}
+
+// same returns one value for all rows.
+func (q *subquery) same(r rows, d types.Datum) *vector.Vector {
+	for n := range r.n {
+		q.out.Set(r.at(n), d)
+	}
+	return &q.out
 }
 
 // prepareSet fills the set for some more rows that need it, unless that has failed before.
@@ -254,9 +266,6 @@ func (q *subquery) prepareSet(rows int) error {
 
 // forRow returns the subquery's value for a row, from the cache if it is there.
 func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
-	if q.tentative && !(q.ready && q.inSet) {
-		return types.DNull, nil
-	}
 	runsOnce := len(q.outer) == 0 || (q.volatile && !q.correlated)
 	plain := len(q.left) == 0 && runsOnce
 	if plain && q.ready {
@@ -439,7 +448,7 @@ func (q *subquery) fillSet() error {
 	} else {
 		q.set.reset(q.set.t)
 	}
-	for {
+	for q.isEmpty = true; ; {
 		b, err := q.query.Next(ctx)
 		if err != nil {
 			return err
@@ -448,6 +457,7 @@ func (q *subquery) fillSet() error {
 			q.ready, q.inSet = true, true
 			return nil
 		}
+		q.isEmpty = q.isEmpty && b.Length == 0
 		bytes, err := q.addToSet(b)
 		if err != nil {
 			return err

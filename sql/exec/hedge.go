@@ -29,6 +29,8 @@ type hedge struct {
 	held           *rowStore
 	emitted        int
 	decided, ended bool
+	// failure is the error of the row that follows the held ones, or nil.
+	failure error
 	// mayReturn is set while the fallback of a LIMIT has yielded no rows.
 	mayReturn   bool
 	stored, out vector.Batch
@@ -119,7 +121,7 @@ func (h *hedge) abandons(err error) bool {
 // use opens one of the inputs.
 func (h *hedge) use(ctx context.Context, input int) error {
 	h.held.reset()
-	h.current, h.emitted, h.decided, h.ended = input, 0, input == 1, false
+	h.current, h.emitted, h.decided, h.ended, h.failure = input, 0, input == 1, false, nil
 	h.mayReturn = input == 1 && h.node.Role == plan.NoCorrection && h.required == nil
 	if h.node.Role != plan.NoCorrection && h.part == plan.Completed {
 		h.rt.correction = outcomes[h.node.Role][input]
@@ -200,16 +202,17 @@ func (h *hedge) fallBack(ctx context.Context) error {
 
 func (h *hedge) Next(ctx context.Context) (*vector.Batch, error) {
 	if !h.decided {
-		if err := h.decide(ctx); err != nil {
-			return nil, err
+		h.failure = h.decide(ctx)
+		if h.failure != nil && (h.required != nil || !isRowError(h.failure)) {
+			return nil, h.failure
 		}
 	}
 	if h.emitted < h.held.length {
 		h.emitted += h.held.emit(&h.stored, h.emitted)
 		return &h.stored, nil
 	}
-	if h.ended {
-		return nil, nil
+	if h.ended || h.failure != nil {
+		return nil, h.failure
 	}
 	b, err := h.read(ctx)
 	if err != nil && h.mayReturn && isRowError(err) {

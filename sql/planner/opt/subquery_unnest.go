@@ -46,7 +46,7 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		// for one of them.
 		return nil, false
 	}
-	if left, _ := plan.RowEqualities(sub); left != nil && negated && len(sub.Outer) == 0 {
+	if left, _ := plan.RowEqualities(sub); len(left) > 1 && negated && len(sub.Outer) == 0 {
 		return nil, false // The executor hashes the rows, whereas the join would have to compare all pairs.
 	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}

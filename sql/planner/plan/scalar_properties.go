@@ -324,14 +324,13 @@ func ReadsCatalog(arguments []Scalar) bool {
 }
 
 // RowEqualities returns the operands of (a, b) = ANY (SELECT x, y …) if each pair can be compared by its key encoding:
-// left over the subquery's placeholders, and right over its columns. Otherwise it returns nil.
+// left over the subquery's placeholders, and right over its columns. Otherwise it returns nil. There may be one pair.
 func RowEqualities(e *Subquery) (left, right []Scalar) {
-	and, ok := e.Comparison.(*And)
-	if !ok || e.Kind != Any {
+	if e.Kind != Any {
 		return nil, nil
 	}
 	placeholders, columns := ColumnSetOf(e.Placeholders...), ColumnSetOf(e.Columns...)
-	for _, c := range and.Arguments {
+	for _, c := range Conjuncts(e.Comparison, nil) {
 		call, ok := c.(*Call)
 		if !ok || !call.Function.IsEquality() || !call.Function.Hashable ||
 			len(call.Arguments) != 2 || !ColumnsOf(call.Arguments[0]).SubsetOf(placeholders) ||
