@@ -393,7 +393,8 @@ func (d *Directory) ClockPeers(unresponsive func(address string) bool) ClockPeer
 				spared = len(addresses)
 			}
 			hasReported := slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.At != 0 })
-			allReplicate = allReplicate && hasReported && !commitsAlone
+			waitsAfterRestart := e.node.Binary.Own > version.First
+			allReplicate = allReplicate && hasReported && !commitsAlone && waitsAfterRestart
 			addresses = append(addresses, e.node.RPCAddress)
 		default:
 			missing++

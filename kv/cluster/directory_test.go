@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
 )
 
 type fakeClock struct{ t time.Time }
@@ -129,8 +130,9 @@ func TestFirstRangeOnlyMovesToHigherGenerations(t *testing.T) {
 func TestClockOfTheOnlyVoterIsNeeded(t *testing.T) {
 	clock := &fakeClock{t: time.Unix(1, 0)}
 	a, b, c := newNode(1, clock), newNode(2, clock), newNode(3, clock)
+	binary := version.This
 	report := func(d *Directory, s Store) {
-		d.Beat(func(n *Node) { n.Stores[0] = s })
+		d.Beat(func(n *Node) { n.Stores[0], n.Binary = s, binary })
 		exchange(a, d)
 	}
 	expectSpare := func(situation string, want bool) {
@@ -143,6 +145,10 @@ func TestClockOfTheOnlyVoterIsNeeded(t *testing.T) {
 	expectSpare("a store has not reported", false)
 	report(c, Store{ID: 3, At: 1, Unreplicated: true})
 	expectSpare("a store has the only voter", false)
+	binary.Own = version.First
+	report(c, Store{ID: 3, At: 2})
+	expectSpare("a node has the first release", false)
+	binary = version.This
 	report(c, Store{ID: 3, At: 2})
 	expectSpare("all ranges are replicated", true)
 	a.LearnState(&State{Generation: 1})
