@@ -126,10 +126,16 @@ func (ctl *Control) addWritesAndCommit(ctx context.Context, t *txn.Txn) error {
 	if err := ctl.Tx.RecordCommit(ctx, t); err != nil {
 		return err
 	}
+	var err error
 	if ctl.Notifications.HasPending() {
-		return ctl.Notifications.CommitPending(ctx, t)
+		err = ctl.Notifications.CommitPending(ctx, t)
+	} else {
+		err = t.Commit(ctx)
 	}
-	return t.Commit(ctx)
+	if err == nil {
+		ctl.Tx.EndTransactionIDAt(t.CommitTimestamp())
+	}
+	return err
 }
 
 // Rollback rolls back the transaction, closes its portals and restores the settings.

@@ -107,11 +107,19 @@ type currentSnapshot struct {
 
 // EndTransactionID releases the transaction's number, if it has one. It counts as running until the delay has passed.
 func (tx *Transaction) EndTransactionID(delay time.Duration) {
+	if tx.xid != 0 {
+		tx.EndTransactionIDAt(tx.Cluster.Clock.Now().Add(delay))
+	}
+}
+
+// EndTransactionIDAt is EndTransactionID for a transaction that has committed at a timestamp. The snapshots that follow
+// are above that, but may be below this node's clock.
+func (tx *Transaction) EndTransactionIDAt(at hlc.Timestamp) {
 	if tx.IsTracked() {
 		tx.Cluster.outcomes.End(tx.xid)
 	}
 	if tx.xid != 0 {
-		tx.Cluster.xids.End(tx.xid, tx.Cluster.Clock.Now().Add(delay))
+		tx.Cluster.xids.End(tx.xid, at)
 		tx.xid = 0
 	}
 }
