@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/client"
@@ -102,7 +103,7 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	s.tx.BeginImplicit()
 	o := &f.offer
 	hasFixedSnapshot := s.tx.Statements > 0 && (s.tx.HasStableSnapshot() || s.tx.Isolation == "repeatable read")
-	o.isOpen = s.kept.Settings.Current.Forwards && !hasFixedSnapshot && !s.tx.HasSavepoints
+	o.isOpen = s.kept.Settings.Current.Forwards && !hasFixedSnapshot && !s.tx.HasSavepoints && !s.hasOtherLocks(p)
 	o.output, o.portal, o.target, o.skip = s.client.Mark(), p, 0, 0
 	s.control.MarkForWithdrawal(&o.mark)
 	err := s.retrier.Run(ctx, fn)
@@ -118,6 +119,20 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	s.client.Rewind(o.output)
 	s.control.Withdraw(&o.mark)
 	return forward.ErrForward
+}
+
+// hasOtherLocks reports whether earlier messages have locked tables that a delegate would not lock again for p, which
+// may be nil.
+func (s *Session) hasOtherLocks(p *portal.Portal) bool {
+	if s.tx.Catalog == nil || !s.tx.HasBlock() {
+		return false
+	}
+	for u := range s.tx.Catalog.Locker().Uses() {
+		if p == nil || p.Prepared.Cached == nil || !p.Prepared.Cached.Locks(catalog.ID(u.ID), u.Mode) {
+			return true
+		}
+	}
+	return false
 }
 
 // route implements portal.Set.Route.

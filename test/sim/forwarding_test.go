@@ -518,3 +518,56 @@ func TestForwardingFindsTheTenant(t *testing.T) {
 		}
 	})
 }
+
+// Parse locks the tables of its statement until the end of the block.
+func TestForwardingKeepsEarlierLocks(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		const update = "UPDATE t SET v = 1 WHERE k = 1"
+		c.observer.rows(`CREATE TABLE u (k int PRIMARY KEY); CREATE VIEW w AS TABLE t; INSERT INTO u VALUES (1);
+			CREATE TABLE child (k int REFERENCES u ON DELETE CASCADE, n serial);
+			CREATE TABLE p (k int) PARTITION BY LIST (k); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1)`)
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		isForwarded := func(parsed, run string) string {
+			s.rows("BEGIN")
+			defer s.rows("ROLLBACK")
+			before, _ := c.gateway.Node().Forwarded()
+			s.send(&pgproto3.Parse{Query: parsed}, &pgproto3.Sync{})
+			result := s.send(running("", run)...)
+			after, _ := c.gateway.Node().Forwarded()
+			return fmt.Sprint(after > before, " ", result[len(result)-1:])
+		}
+		for _, text := range []string{
+			update, "TABLE w", "UPDATE w SET v = 1", "SELECT FROM t JOIN u USING (k) FOR SHARE OF u", "DELETE FROM u",
+			"INSERT INTO child VALUES (1)", "INSERT INTO p VALUES (1)", "UPDATE p SET k = 1", "TABLE p",
+		} {
+			expect(t, text, isForwarded(text, text), "true T")
+			expect(t, text+" after Parse", isForwarded("SELECT FROM p, u", text), "false T")
+		}
+		s.rows("BEGIN")
+		s.send(&pgproto3.Parse{Query: "TABLE u"}, &pgproto3.Sync{})
+		s.rows(update)
+		expect(t, "LOCK", c.observer.outcome("BEGIN; LOCK u NOWAIT"), "55P03 E")
+	})
+}
+
+// The clock of the committing gateway is ahead, and the next snapshot does not wait for it.
+func TestSnapshotsIncludeAcknowledgedCommits(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		time.Sleep(10 * time.Second) // Gossip reports that all ranges are replicated.
+		reader, third := connectTo(t, c.Cluster, 0), c.Machines()[2]
+		c.observer.rows("BEGIN; UPDATE t SET v = v + 1 WHERE k = 1")
+		id := c.observer.rows("SELECT pg_current_xact_id()")
+		visible := "SELECT pg_visible_in_snapshot('" + id + "', pg_current_snapshot())"
+		expect(t, "before the commit", reader.rows(visible), "f")
+		committed := c.observer.start("COMMIT")
+		time.Sleep(time.Millisecond) // The commit is on its way, and later messages hide the jump for a while.
+		for _, m := range c.Machines()[:2] {
+			c.Network.SetQuality(third.Name, m.Name, network.Quality{Latency: cluster.MaxOffset / 3})
+		}
+		clock := third.Node().DB().Clock()
+		expect(t, "the jump", codeOf(clock.Update(clock.Now().Add(cluster.MaxOffset*9/10))), "<nil>")
+		expect(t, "COMMIT", committed(), "<nil> I")
+		expect(t, "after the commit", reader.rows(visible), "t")
+	})
+}
