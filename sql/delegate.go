@@ -182,6 +182,7 @@ func (s *Session) exportState(shared *sharedState, isWhole bool) forward.State {
 		Status: uint64(s.tx.State), Time: s.activity.Now(), Settings: s.kept.Settings.Export(&shared.settings, start),
 		Statements: s.kept.Statements.Export(&shared.statements, isWhole), OnCommit: s.kept.Temporary.OnCommit,
 		Stranded: s.isStranded(), Began: s.types.TransactionTime, Unnamed: s.kept.Portals.Unnamed,
+		HighestNumber: s.tx.HighestXID,
 	}
 	if c := s.kept.Sequences.Export(&shared.sequences); c != nil {
 		out.Sequences = &forward.Sequences{Discarded: c.Discarded, Last: int64(c.Last)}
@@ -202,6 +203,7 @@ func (s *Session) exportState(shared *sharedState, isWhole bool) forward.State {
 func (s *Session) importState(shared *sharedState, in *forward.State) error {
 	s.types.NotBefore, s.kept.Portals.Unnamed = in.Time, in.Unnamed
 	s.kept.Temporary.OnCommit = s.kept.Temporary.OnCommit || in.OnCommit
+	s.tx.HighestXID = max(s.tx.HighestXID, in.HighestNumber)
 	if q := in.Sequences; q != nil {
 		c := &catalog.SequenceChanges{Discarded: q.Discarded, Last: catalog.ID(q.Last)}
 		for _, u := range q.Changed {

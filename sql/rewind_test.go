@@ -24,7 +24,7 @@ var classifiedFields = map[string]string{
 		tx.Cluster tx.Request tx.Types tx.Notices tx.Activity tx.Advisory tx.Settings tx.Scope tx.Dialect tx.Limits
 		tx.Gateway
 		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
-	"is a cache or a measurement": "observer activity account caches parameters views types.NotBefore",
+	"is a cache or a measurement": "observer activity account caches parameters views types.NotBefore tx.HighestXID",
 	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope tx.Nesting
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
 	"decides on retries and rollbacks":                            "retrier tx.Retries tx.Irreversible tx.Extent",

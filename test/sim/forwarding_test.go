@@ -571,3 +571,18 @@ func TestSnapshotsIncludeAcknowledgedCommits(t *testing.T) {
 		expect(t, "after the commit", reader.rows(visible), "t")
 	})
 }
+
+// Each node has its own block of transaction numbers.
+func TestOwnRowsAreOlderThanTheSession(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := connectTo(t, c.Cluster, 1)
+		for _, check := range []string{"age(xmin) > 0", "xmin::text::bigint < txid_current()"} {
+			s.rows("SELECT txid_current()")
+			for range 100 { // The leaseholder gets a new block.
+				c.forward(s, "UPDATE t SET v = v + 1 WHERE k = 1")
+			}
+			expect(t, check, s.rows("SET forward_transactions = off; SELECT "+check+" FROM t WHERE k = 1"), "t")
+			s.rows("RESET forward_transactions")
+		}
+	})
+}

@@ -141,6 +141,8 @@ type State struct {
 	// UnnamedEffect is that of the unnamed statement. HasControlPortal is set if a portal's effect is not Plain.
 	UnnamedEffect    Effect
 	HasControlPortal bool
+	// HighestNumber is transaction.Transaction.HighestXID.
+	HighestNumber uint64
 }
 
 // Settings has three lists of changes, which follow each other. They lead to the values at the start of the
@@ -455,6 +457,7 @@ func (m *State) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 10, m.Unnamed)
 	b = wire.AppendUint(b, 11, uint64(m.UnnamedEffect))
 	b = wire.AppendBool(b, 12, m.HasControlPortal)
+	b = wire.AppendUint(b, 13, m.HighestNumber)
 	return b
 }
 
@@ -490,6 +493,8 @@ func (m *State) Unmarshal(b []byte) error {
 			m.UnnamedEffect = Effect(d.Uint())
 		case 12:
 			m.HasControlPortal = d.Bool()
+		case 13:
+			m.HighestNumber = d.Uint()
 		}
 	}
 	return d.Err()

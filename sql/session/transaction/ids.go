@@ -21,14 +21,27 @@ func (tx *Transaction) TransactionID(ctx context.Context) (_ uint64, err error) 
 	if tx.xid == 0 {
 		tx.xid, err = tx.Catalog.Number(ctx, tx.Cluster.xids)
 		tx.Activity.XID.Store(uint32(tx.xid))
+		tx.HighestXID = max(tx.HighestXID, tx.xid)
 	}
 	return tx.xid, err
+}
+
+// skipOwnIDs makes this node's next numbers exceed those that the session has had on any node. That can take a round
+// trip, so only a statement that shows a number does it.
+func (tx *Transaction) skipOwnIDs(ctx context.Context) (err error) {
+	if tx.xid == 0 && tx.HighestXID != 0 {
+		_, err = tx.Cluster.xids.SkipTo(ctx, tx.HighestXID+1)
+	}
+	return err
 }
 
 // RecentTransactionID implements types.TransactionFunctions.
 func (tx *Transaction) RecentTransactionID(ctx context.Context) (_ uint64, err error) {
 	tx.recentXID = cmp.Or(tx.recentXID, tx.xid)
 	if tx.recentXID == 0 {
+		if err := tx.skipOwnIDs(ctx); err != nil {
+			return 0, err
+		}
 		tx.recentXID, err = tx.Cluster.xids.Next(ctx)
 		tx.Cluster.xids.End(tx.recentXID, hlc.Timestamp{})
 	}
@@ -39,6 +52,9 @@ func (tx *Transaction) RecentTransactionID(ctx context.Context) (_ uint64, err e
 func (tx *Transaction) ShownTransactionID(ctx context.Context, assign bool) (uint64, error) {
 	if tx.xid == 0 && !assign {
 		return 0, nil
+	}
+	if err := tx.skipOwnIDs(ctx); err != nil {
+		return 0, err
 	}
 	id, err := tx.TransactionID(ctx)
 	if err != nil || id == tx.orderedXID {

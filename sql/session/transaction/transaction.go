@@ -96,6 +96,8 @@ type Transaction struct {
 	// orderedXID is the last number that ShownTransactionID has returned, and trackedXID the last one that has been
 	// passed to outcome.Log.Begin, in any transaction.
 	orderedXID, trackedXID uint64
+	// HighestXID is the highest number that the session has had, also on other nodes.
+	HighestXID uint64
 	// atEnd is called when the transaction ends.
 	atEnd []func()
 }
