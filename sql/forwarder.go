@@ -103,7 +103,7 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	s.tx.BeginImplicit()
 	o := &f.offer
 	hasFixedSnapshot := s.tx.Statements > 0 && (s.tx.HasStableSnapshot() || s.tx.Isolation == "repeatable read")
-	o.isOpen = s.kept.Settings.Current.Forwards && !hasFixedSnapshot && !s.tx.HasSavepoints && !s.hasOtherLocks(p)
+	o.isOpen = !hasFixedSnapshot && !s.tx.HasSavepoints && !s.hasOtherLocks(p)
 	o.output, o.portal, o.target, o.skip = s.client.Mark(), p, 0, 0
 	s.control.MarkForWithdrawal(&o.mark)
 	err := s.retrier.Run(ctx, fn)
@@ -154,6 +154,7 @@ func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) (node kvpb.NodeID) {
 	s := f.s
 	switch {
+	case !s.kept.Settings.Current.Forwards:
 	case c == nil && s.tx.HasBlock():
 		node = f.pool.Cluster.Leaseholder(keys.DescriptorPrefix)
 	case c != nil && f.gains(c):

@@ -577,10 +577,8 @@ func TestOwnRowsAreOlderThanTheSession(t *testing.T) {
 	withForwarding(t, func(t *testing.T, c forwardingCluster) {
 		s := connectTo(t, c.Cluster, 1)
 		for _, check := range []string{"age(xmin) > 0", "xmin::text::bigint < txid_current()"} {
-			s.rows("SELECT txid_current()")
-			for range 100 { // The leaseholder gets a new block.
-				c.forward(s, "UPDATE t SET v = v + 1 WHERE k = 1")
-			}
+			s.rows("SELECT txid_current()") // The other nodes get higher blocks.
+			c.forward(s, "UPDATE t SET v = v + 1 WHERE k = 1")
 			expect(t, check, s.rows("SET forward_transactions = off; SELECT "+check+" FROM t WHERE k = 1"), "t")
 			s.rows("RESET forward_transactions")
 		}
