@@ -164,6 +164,7 @@ type sharedState struct {
 	settings   scope.SharedSettings
 	statements statement.Shared
 	sequences  catalog.SharedSequences
+	analyses   uint64
 }
 
 // isStranded reports whether the session has state that can neither travel nor be kept at the gateway.
@@ -182,7 +183,7 @@ func (s *Session) exportState(shared *sharedState, isWhole bool) forward.State {
 		Status: uint64(s.tx.State), Time: s.activity.Now(), Settings: s.kept.Settings.Export(&shared.settings, start),
 		Statements: s.kept.Statements.Export(&shared.statements, isWhole), OnCommit: s.kept.Temporary.OnCommit,
 		Stranded: s.isStranded(), Began: s.types.TransactionTime, Unnamed: s.kept.Portals.Unnamed,
-		HighestNumber: s.tx.HighestXID,
+		HighestNumber: s.tx.HighestXID, Analyses: s.server.config.Catalog.ExportAnalyses(&shared.analyses),
 	}
 	if c := s.kept.Sequences.Export(&shared.sequences); c != nil {
 		out.Sequences = &forward.Sequences{Discarded: c.Discarded, Last: int64(c.Last)}
@@ -224,6 +225,7 @@ func (s *Session) importState(shared *sharedState, in *forward.State) error {
 		s.types.Random = new(rand.PCG)
 		err = errors.Join(err, s.types.Random.UnmarshalBinary(in.Random))
 	}
+	err = errors.Join(err, s.server.config.Catalog.ImportAnalyses(&shared.analyses, in.Analyses))
 	return errors.Join(err, s.kept.Statements.Import(&shared.statements, in.Statements))
 }
 

@@ -61,7 +61,8 @@ type statisticsCache struct {
 	epoch atomic.Uint64
 
 	mu sync.Mutex // guards the fields below
-	// logged is the epoch of the last statistics log that has been applied.
+	// log is the last statistics log that has been applied, and logged is its epoch.
+	log    []byte
 	logged uint64
 	// unstored has the changes that this node's sessions have committed, and that the row counters do not include yet.
 	unstored map[ID]unstoredChanges
@@ -218,9 +219,33 @@ func (c *statisticsCache) applyLog(log []byte) error {
 			c.outdateLocked(id)
 		}
 	}
-	c.logged = epoch
+	c.log, c.logged = slices.Clone(log), epoch
 	c.epoch.Add(1)
 	return nil
+}
+
+// ExportAnalyses returns the statistics log for ImportAnalyses on another node, or nil if that knows it already. shared
+// is the epoch that both nodes know, which either method updates. The caller must not change the result.
+func (m *Manager) ExportAnalyses(shared *uint64) []byte {
+	c := &m.statistics
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.logged <= *shared {
+		return nil
+	}
+	*shared = c.logged
+	return c.log
+}
+
+// ImportAnalyses discards the statistics that are outdated according to the result of ExportAnalyses, without waiting
+// for the next poll. It returns error XX001 if the log is damaged.
+func (m *Manager) ImportAnalyses(shared *uint64, log []byte) error {
+	epoch, err := statisticsLogEpoch(log)
+	if err != nil || epoch == 0 {
+		return err
+	}
+	*shared = max(*shared, epoch)
+	return m.statistics.applyLog(log)
 }
 
 func statisticsLogEpoch(log []byte) (uint64, error) {

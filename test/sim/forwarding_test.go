@@ -584,3 +584,20 @@ func TestOwnRowsAreOlderThanTheSession(t *testing.T) {
 		}
 	})
 }
+
+// Other nodes learn of an analysis only later.
+func TestPlansFollowTheSessionsAnalysis(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := connectTo(t, c.Cluster, 1)
+		s.rows("CREATE TABLE u (n int); INSERT INTO u SELECT generate_series(1, 50); ANALYZE u")
+		for _, n := range []int{20, 40} {
+			s.rows("EXPLAIN SELECT FROM u WHERE n = 0")
+			s.rows(fmt.Sprint("UPDATE u SET n = 0 WHERE n <= ", n))
+			c.forward(s, "UPDATE t SET v = 1 WHERE k = 1; ANALYZE u")
+			plan := s.rows("EXPLAIN SELECT FROM u WHERE n = 0")
+			if !strings.Contains(plan, fmt.Sprintf("rows=%d ", n)) {
+				t.Errorf("%d rows match, but the plan is %s", n, plan)
+			}
+		}
+	})
+}

@@ -143,6 +143,8 @@ type State struct {
 	HasControlPortal bool
 	// HighestNumber is transaction.Transaction.HighestXID.
 	HighestNumber uint64
+	// Analyses is the result of catalog.Manager.ExportAnalyses. A session's plans must follow its own ANALYZE.
+	Analyses []byte
 }
 
 // Settings has three lists of changes, which follow each other. They lead to the values at the start of the
@@ -458,6 +460,7 @@ func (m *State) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 11, uint64(m.UnnamedEffect))
 	b = wire.AppendBool(b, 12, m.HasControlPortal)
 	b = wire.AppendUint(b, 13, m.HighestNumber)
+	b = wire.AppendBytes(b, 14, m.Analyses)
 	return b
 }
 
@@ -495,6 +498,8 @@ func (m *State) Unmarshal(b []byte) error {
 			m.HasControlPortal = d.Bool()
 		case 13:
 			m.HighestNumber = d.Uint()
+		case 14:
+			m.Analyses = d.Bytes()
 		}
 	}
 	return d.Err()
