@@ -162,6 +162,10 @@ func (d *delegate) begin(f *forward.Frame) error {
 	}
 	if f.Open != nil {
 		d.closeSession()
+		responsive := s.layer.WhileResponsive(f.Open.Gateway)
+		if responsive.Err() != nil { // Unlike a broken link, a refusal lets the gateway run the statement itself.
+			return errGatewayLost
+		}
 		c := &connection{server: s, conn: d, reader: newReader(d), logger: s.config.Logger, delegate: d}
 		session, err := s.layer.OpenDelegate(f.Open, c, d.call)
 		if err != nil {
@@ -169,7 +173,7 @@ func (d *delegate) begin(f *forward.Frame) error {
 		}
 		c.session, c.writer.sink, c.writer.encoding = session, d, session.Encoding
 		c.reader.memory, c.writer.memory = session.Memory(), session.Memory()
-		d.c, d.stopWatching = c, context.AfterFunc(s.layer.WhileResponsive(f.Open.Gateway), d.link.Break)
+		d.c, d.stopWatching = c, context.AfterFunc(responsive, d.link.Break)
 		d.session.Store(session)
 		if d.isCanceled.Load() {
 			session.CancelInput()
