@@ -432,7 +432,19 @@ func (b *Bound) collate(r Resolution, inputs []*T) error {
 		}
 	}
 	b.Return = b.Return.resultCollatedAs(common, inputs...).OrCollation(r.Collation)
+	b.exemptCaseInsensitiveEquality()
 	return b.refuseNondeterministic(common.Collation)
+}
+
+// exemptCaseInsensitiveEquality makes = and <> of citext ordinary functions under a nondeterministic collation. They
+// ignore it in PostgreSQL, and so disagree with the order and the keys of their arguments.
+func (b *Bound) exemptCaseInsensitiveEquality() {
+	isEquality := b.Compares == Equal || b.Compares == NotEqual
+	if isEquality && b.Args[0].IsCaseInsensitive() && b.Args[0].Collation.IsNondeterministic() {
+		ordinary := *b.Overload
+		ordinary.Compares, ordinary.Mergeable, ordinary.Hashable = "", false, false
+		b.Overload = &ordinary
+	}
 }
 
 func (b *Bound) involvesStrings() bool {

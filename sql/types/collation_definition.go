@@ -248,8 +248,8 @@ func (c *Collation) IsNondeterministic() bool {
 	return c != nil && c.Nondeterministic
 }
 
-// refuseNondeterministic returns error 0A000 if the call searches within strings, which a user-defined
-// nondeterministic collation does not define.
+// refuseNondeterministic returns error 0A000 if a user-defined nondeterministic collation does not define the result
+// of the call, such as a search within strings.
 func (b *Bound) refuseNondeterministic(c *Collation) error {
 	if !c.IsUserDefined() || !c.Nondeterministic {
 		return nil
@@ -264,6 +264,8 @@ func (b *Bound) refuseNondeterministic(c *Collation) error {
 		what = "regular expressions"
 	case b.Has(SearchesSubstring):
 		what = "substring searches"
+	case slices.ContainsFunc(b.Args, func(t *T) bool { return t.Elem != nil && t.Elem.IsCaseInsensitive() }):
+		what = "arrays of citext" // See exemptCaseInsensitiveEquality.
 	default:
 		return nil
 	}
