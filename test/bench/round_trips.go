@@ -82,6 +82,7 @@ func (m *measurement) roundTrips() error {
 				bar{"Cairn", float64(counts[4]), strconv.Itoa(counts[4])})
 		}
 		row("**all**", sums)
+		page += network.tenantTable(clients[3])
 	})
 	if o.end(); err != nil {
 		return err
@@ -160,10 +161,7 @@ func (n *slowNetwork) startServers() []*pgconn.PgConn {
 	n.check(err)
 	n.Cleanup(standby.Stop)
 
-	c := cluster.StartClusterWith(n.owner, 3, func(node *cluster.Node) []string {
-		return []string{"--advertise-rpc=" + n.proxy(node.RPC)}
-	})
-	c.WaitReplicated(n.owner)
+	c := n.startCluster(3)
 	first := n.connect(c.Nodes[0].SQL, "serializable")
 	n.ask(first, roundTripsSchema)
 	n.ask(n.connect(direct, "read committed"), roundTripsSchema)
