@@ -443,7 +443,7 @@ func (r *Router) sendToRange(
 				return nil, r.ambiguous(err)
 			}
 			r.Learn(response.Ranges...)
-			kvpb.ReportContention(ctx, response.Contention)
+			kvpb.ReportBatch(ctx, replica.Node, response.Contention)
 			if response.LockWaitTime > 0 && kvpb.MeterOf(ctx) != nil {
 				kvpb.MeterOf(ctx).LockWaitNanos.Add(int64(response.LockWaitTime))
 			}
@@ -459,7 +459,7 @@ func (r *Router) sendToRange(
 		last = err
 		if detail, ok := errors.AsType[*kvpb.Error](err); ok {
 			_ = r.config.Clock.Update(detail.Now) // The error is valid whatever the time is.
-			kvpb.ReportContention(ctx, detail.Contention)
+			kvpb.ReportBatch(ctx, replica.Node, detail.Contention)
 			if err := r.handleReplicaError(ctx, detail, &routed, known, &order, pauses); err != nil {
 				return nil, err
 			}

@@ -251,6 +251,7 @@ func (c *connection) ready() {
 		c.delegate.ready()
 		return
 	}
+	c.forwarder.NoteReady()
 	if c.session.Listening() {
 		c.session.AwaitNotifications()
 		c.SendNotifications()

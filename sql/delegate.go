@@ -7,8 +7,6 @@ import (
 	"math/rand/v2"
 
 	"github.com/cairndb/cairn/kv/faultinject"
-	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
@@ -28,9 +26,9 @@ import (
 type Delegate struct {
 	*Session
 	shared sharedState
-	// local and remote count the plans of the transaction by the node of their data. misplaced is as in forward.End.
-	local, remote int
-	misplaced     []byte
+	// hasPlanned is set once the transaction has begun to run a plan. misplaced is as in forward.End.
+	hasPlanned bool
+	misplaced  []byte
 }
 
 // OpenDelegate opens a session that the caller must close. The gateway has checked the login. It fails if the two nodes
@@ -48,7 +46,7 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 	d.activity.PID, d.tx.Gateway, d.isDelegate = o.Process, o.Gateway, true
 	kept.Advisory.UseGateway(gateway)
 	kept.Notifications.Gateway, kept.Temporary.Gateway, d.audit.Gateway = gateway, gateway, gateway
-	kept.Temporary.Holder, kept.Portals.Route = jobs.Holder{Claimant: o.Claimant, Node: o.Gateway}, d.count
+	kept.Temporary.Holder, kept.Portals.Route = jobs.Holder{Claimant: o.Claimant, Node: o.Gateway}, d.checkPlace
 	ctx, cancel := context.WithTimeout(d.activity.Ctx, connectTimeout)
 	defer cancel()
 	err := s.read(ctx, kept.Scope.Names(), func(x *catalog.Transaction) error {
@@ -87,31 +85,25 @@ func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
 		d.control.Follow(transaction.Idle)
 	}
 	d.activity.BackdateTransaction(d.types.TransactionTime)
-	d.local, d.remote, d.misplaced = 0, 0, nil
+	d.hasPlanned, d.misplaced = false, nil
+	d.activity.CountSavings(d.tx.Gateway, d.server.config.Node)
 	d.resumption = resumption{isSet: true, skip: int(b.Skip)}
 	d.activity.SetApplicationName(d.kept.Settings.Current.ApplicationName)
 	d.isHidden.Store(false)
 	return nil
 }
 
-// count implements portal.Set.Route.
-func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
-	cluster, key := d.server.links.Cluster, keys.DescriptorPrefix
-	var node kvpb.NodeID
-	if c == nil {
-		node = cluster.Leaseholder(key)
-	} else {
-		node, key = forward.Locate(cluster, c.Plan, c.Tables[0], values)
-	}
-	if node == d.server.config.Node || (node == 0 && key != nil) {
-		d.local++
+// checkPlace implements portal.Set.Route.
+func (d *Delegate) checkPlace(c *planning.Cached, values []types.Datum) error {
+	if d.hasPlanned {
 		return nil
 	}
-	if key != nil && d.local+d.remote == 0 {
+	d.hasPlanned = true
+	cluster := d.server.links.Cluster
+	if node, key := locate(cluster, c, values); node != 0 && node != d.server.config.Node {
 		d.misplaced = key
 		cluster.DoubtLeaseholder(key) // Either node may be wrong.
 	}
-	d.remote++
 	return nil
 }
 
@@ -119,7 +111,7 @@ func (d *Delegate) count(c *planning.Cached, values []types.Datum) error {
 func (d *Delegate) Changes(isLast bool) forward.State {
 	d.activity.SetApplicationName(d.kept.Settings.Current.ApplicationName)
 	if !isLast && faultinject.Broken(faultinject.StatePrecedesOutput) {
-		return forward.State{Status: uint64(d.tx.State), Time: d.activity.Now(), Began: d.types.TransactionTime}
+		return forward.State{Status: uint64(d.tx.State), Began: d.types.TransactionTime}
 	}
 	out := d.exportState(&d.shared, isLast)
 	out.UnnamedEffect, out.HasControlPortal = d.kept.Statements.EffectOf(nil), d.kept.Portals.AnyControl()
@@ -138,7 +130,7 @@ func (d *Delegate) End(several bool) *forward.End {
 	d.kept.Notifications.Close()
 	d.kept.Temporary.Forget()
 	e := &forward.End{
-		Misplaced: d.misplaced, Scattered: d.remote > d.local, Overloaded: d.server.config.Admission.IsOverloaded(),
+		Misplaced: d.misplaced, Saved: d.activity.Savings(), Overloaded: d.server.config.Admission.IsOverloaded(),
 	}
 	if several {
 		e.Query = d.activity.Query()
@@ -180,10 +172,10 @@ func (s *Session) exportState(shared *sharedState, isWhole bool) forward.State {
 		start = s.kept.Settings.Snapshot()
 	}
 	out := forward.State{
-		Status: uint64(s.tx.State), Time: s.activity.Now(), Settings: s.kept.Settings.Export(&shared.settings, start),
+		Status: uint64(s.tx.State), Settings: s.kept.Settings.Export(&shared.settings, start),
 		Statements: s.kept.Statements.Export(&shared.statements, isWhole), OnCommit: s.kept.Temporary.OnCommit,
 		Stranded: s.isStranded(), Began: s.types.TransactionTime, Unnamed: s.kept.Portals.Unnamed,
-		HighestNumber: s.tx.HighestXID, Analyses: s.server.config.Catalog.ExportAnalyses(&shared.analyses),
+		Horizon: s.horizon(shared),
 	}
 	if c := s.kept.Sequences.Export(&shared.sequences); c != nil {
 		out.Sequences = &forward.Sequences{Discarded: c.Discarded, Last: int64(c.Last)}
@@ -202,9 +194,8 @@ func (s *Session) exportState(shared *sharedState, isWhole bool) forward.State {
 
 // importState applies the result of exportState at the other end. It returns error 53200 if there is no memory.
 func (s *Session) importState(shared *sharedState, in *forward.State) error {
-	s.types.NotBefore, s.kept.Portals.Unnamed = in.Time, in.Unnamed
+	s.kept.Portals.Unnamed = in.Unnamed
 	s.kept.Temporary.OnCommit = s.kept.Temporary.OnCommit || in.OnCommit
-	s.tx.HighestXID = max(s.tx.HighestXID, in.HighestNumber)
 	if q := in.Sequences; q != nil {
 		c := &catalog.SequenceChanges{Discarded: q.Discarded, Last: catalog.ID(q.Last)}
 		for _, u := range q.Changed {
@@ -225,8 +216,23 @@ func (s *Session) importState(shared *sharedState, in *forward.State) error {
 		s.types.Random = new(rand.PCG)
 		err = errors.Join(err, s.types.Random.UnmarshalBinary(in.Random))
 	}
-	err = errors.Join(err, s.server.config.Catalog.ImportAnalyses(&shared.analyses, in.Analyses))
+	err = errors.Join(err, s.advanceTo(shared, &in.Horizon))
 	return errors.Join(err, s.kept.Statements.Import(&shared.statements, in.Statements))
+}
+
+// horizon and advanceTo keep a session from seeing an older state on one of its nodes than it has seen on the other.
+// TestNodeStateIsClassified fails for new state of a node.
+func (s *Session) horizon(shared *sharedState) forward.Horizon {
+	return forward.Horizon{
+		Time: s.activity.Now(), TransactionNumber: s.tx.HighestXID,
+		Analyses: s.server.config.Catalog.ExportAnalyses(&shared.analyses),
+	}
+}
+
+func (s *Session) advanceTo(shared *sharedState, h *forward.Horizon) error {
+	s.types.NotBefore = h.Time
+	s.tx.HighestXID = max(s.tx.HighestXID, h.TransactionNumber)
+	return s.server.config.Catalog.ImportAnalyses(&shared.analyses, h.Analyses)
 }
 
 // resolveType implements statement.Set.ResolveType.

@@ -31,8 +31,8 @@ const (
 	// maxWithdrawnTime limits the work that is discarded in order to forward a statement.
 	maxWithdrawnTime = 250 * time.Millisecond
 	// A node gets no transactions for refusalPause after it has refused one, and for overloadPause after it has
-	// reported a queue. A plan keeps its transactions for scatteredPause after one has used the data of several nodes.
-	refusalPause, overloadPause, scatteredPause = time.Second, 20 * time.Millisecond, 5 * time.Second
+	// reported overload.
+	refusalPause, overloadPause = time.Second, 20 * time.Millisecond
 	// terminationWait is how long a terminated session waits for its delegate to end.
 	terminationWait = time.Second
 )
@@ -50,6 +50,14 @@ type Forwarder struct {
 	active *delegateLink
 	offer  offer
 	turn   turn
+	tally  tally
+}
+
+// tally measures what forwarding saves a transaction for which another node has the data, whether it is forwarded or
+// not. balance is nil for any other transaction.
+type tally struct {
+	balance  *planning.Balance
+	requests int64
 }
 
 // offer describes statements that may be forwarded, from the start of their first attempt until a delegate accepts.
@@ -58,9 +66,9 @@ type offer struct {
 	mark   control.Mark
 	output int64 // the client.Connection.Mark position
 	portal *portal.Portal
-	// target and plan are set once a plan has chosen a node. isHarmless is set if the statement may run twice.
+	locks  int // the number of relations that earlier messages have locked
+	// target is set once a plan has chosen a node. isHarmless is set if the statement may run twice.
 	target     kvpb.NodeID
-	plan       *planning.Cached
 	isHarmless bool
 	skip       int // see forward.Begin
 }
@@ -103,8 +111,11 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	s.tx.BeginImplicit()
 	o := &f.offer
 	hasFixedSnapshot := s.tx.Statements > 0 && (s.tx.HasStableSnapshot() || s.tx.Isolation == "repeatable read")
-	o.isOpen = !hasFixedSnapshot && !s.tx.HasSavepoints && !s.hasOtherLocks(p)
-	o.output, o.portal, o.target, o.skip = s.client.Mark(), p, 0, 0
+	o.isOpen = !hasFixedSnapshot && !s.tx.HasSavepoints
+	o.output, o.portal, o.locks, o.target, o.skip = s.client.Mark(), p, 0, 0, 0
+	if s.tx.Catalog != nil && s.tx.HasBlock() {
+		o.locks = s.tx.Catalog.Locker().Len()
+	}
 	s.control.MarkForWithdrawal(&o.mark)
 	err := s.retrier.Run(ctx, fn)
 	o.isOpen = false
@@ -121,16 +132,18 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	return forward.ErrForward
 }
 
-// hasOtherLocks reports whether earlier messages have locked tables that a delegate would not lock again for p, which
-// may be nil.
-func (s *Session) hasOtherLocks(p *portal.Portal) bool {
-	if s.tx.Catalog == nil || !s.tx.HasBlock() {
-		return false
+// hasOtherLocks reports whether earlier messages have locked relations that a delegate would not lock again.
+func (f *Forwarder) hasOtherLocks() bool {
+	p, left := f.offer.portal, f.offer.locks
+	if left == 0 || f.s.tx.Catalog == nil {
+		return left > 0
 	}
-	for u := range s.tx.Catalog.Locker().Uses() {
-		if p == nil || p.Prepared.Cached == nil || !p.Prepared.Cached.Locks(catalog.ID(u.ID), u.Mode) {
+	for id, mode := range f.s.tx.Catalog.Locker().Attempted() {
+		isRepeated := p != nil && p.Prepared.Cached != nil && p.Prepared.Cached.Locks(catalog.ID(id), mode)
+		if left > 0 && mode != 0 && !isRepeated {
 			return true
 		}
+		left--
 	}
 	return false
 }
@@ -139,7 +152,7 @@ func (s *Session) hasOtherLocks(p *portal.Portal) bool {
 func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 	s, o := f.s, &f.offer
 	if o.isOpen && !s.tx.Settled && o.target == 0 {
-		o.target, o.plan = f.choose(c, values), c
+		o.target = f.choose(c, values)
 		o.isHarmless = c != nil && c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
 	}
 	if o.isOpen && o.target != 0 && f.canMove() {
@@ -151,17 +164,21 @@ func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 
 // choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one. c is nil
 // for a schema change. Outside a block that may be a long job, which should not depend on a second node.
-func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) (node kvpb.NodeID) {
+func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID {
 	s := f.s
-	switch {
-	case !s.kept.Settings.Current.Forwards:
-	case c == nil && s.tx.HasBlock():
-		node = f.pool.Cluster.Leaseholder(keys.DescriptorPrefix)
-	case c != nil && f.gains(c):
-		node, _ = forward.Locate(f.pool.Cluster, c.Plan, c.Tables[0], values)
+	if !s.kept.Settings.Current.Forwards || !f.mayGain(c) {
+		return 0
 	}
+	node, _ := locate(f.pool.Cluster, c, values)
 	if node == 0 || node == s.server.config.Node || !f.pool.Accepts(node) {
 		return 0
+	}
+	if c != nil {
+		f.tally = tally{balance: &c.Balance}
+		s.activity.CountSavings(s.server.config.Node, node)
+		if !c.Balance.FavorsForwarding() {
+			return 0
+		}
 	}
 	if s.activity.Now()-s.types.StatementTime > maxWithdrawnTime.Microseconds() {
 		return 0
@@ -169,21 +186,48 @@ func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) (node kvpb.
 	return node
 }
 
-// gains reports whether a transaction that begins with c is likely to be faster on the node of c's data.
-func (f *Forwarder) gains(c *planning.Cached) bool {
-	p, until := c.Plan, c.ScatteredUntil.Load()
-	needsOneRequest := p.ReadOnly && f.s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
-	if needsOneRequest || p.ReadsHistory || p.Root == nil || p.Root.Estimated().Cost > maxForwardedCost {
-		return false
+// locate is forward.Locate for the arguments of portal.Set.Route.
+func locate(cluster forward.Cluster, c *planning.Cached, values []types.Datum) (kvpb.NodeID, []byte) {
+	if c == nil {
+		return cluster.Leaseholder(keys.DescriptorPrefix), keys.DescriptorPrefix
 	}
-	return until == 0 || until < f.s.types.StatementTime
+	return forward.Locate(cluster, c.Plan, c.Tables[0], values)
+}
+
+// mayGain reports whether a transaction that begins with c can be faster on the node of c's data.
+func (f *Forwarder) mayGain(c *planning.Cached) bool {
+	if c == nil {
+		return f.s.tx.HasBlock()
+	}
+	p := c.Plan
+	needsOneRequest := p.ReadOnly && f.s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
+	return !needsOneRequest && !p.ReadsHistory && p.Root != nil && p.Root.Estimated().Cost <= maxForwardedCost
+}
+
+// NoteReady must be called for each ReadyForQuery. f may be nil.
+func (f *Forwarder) NoteReady() {
+	if f == nil || f.tally.balance == nil {
+		return
+	}
+	f.tally.requests++
+	if f.active == nil && f.s.tx.State == transaction.Idle {
+		f.settleTally(f.s.activity.Savings())
+	}
+}
+
+// settleTally ends the tally of a transaction. Each of its requests costs one round trip if it is forwarded.
+func (f *Forwarder) settleTally(saved int64) {
+	if t := f.tally; t.balance != nil {
+		t.balance.Add(saved - t.requests)
+	}
+	f.tally = tally{}
 }
 
 // canMove reports whether the session has only state that travels, and has done nothing that cannot be withdrawn.
 // TestRetainedStateIsClassified fails for a new kind of state.
 func (f *Forwarder) canMove() bool {
 	s, o, kept := f.s, &f.offer, &f.s.kept
-	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() {
+	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() || f.hasOtherLocks() {
 		return false
 	}
 	isListening := kept.Notifications.Listener != nil || kept.Notifications.Mark() != listen.Mark{}
@@ -432,11 +476,11 @@ func (f *Forwarder) end(e *forward.End) {
 	if e.Query != "" {
 		s.activity.ReplaceQuery(e.Query)
 	}
+	f.tally.requests++ // NoteReady follows.
+	f.settleTally(e.Saved)
 	switch {
 	case e.Misplaced != nil:
 		f.pool.Cluster.DoubtLeaseholder(e.Misplaced)
-	case e.Scattered && f.offer.plan != nil:
-		f.offer.plan.ScatteredUntil.Store(s.activity.Now() + scatteredPause.Microseconds())
 	case e.Overloaded && !s.server.config.Admission.IsOverloaded():
 		f.pool.Pause(node, overloadPause)
 	}
@@ -456,6 +500,7 @@ func (f *Forwarder) discard() {
 		delete(f.links, l.Node)
 		l.Discard()
 		f.deactivate()
+		f.tally = tally{}
 	}
 }
 

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/session/control"
+	"github.com/cairndb/cairn/sql/session/transaction"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -75,6 +77,39 @@ func TestRetainedStateIsClassified(t *testing.T) {
 	for field := range reflect.TypeFor[control.Retained]().Fields() {
 		if !slices.Contains(classified, field.Name) {
 			t.Errorf("a forwarded transaction would lose %s; see docs/design/forwarding.md", field.Name)
+		}
+	}
+}
+
+// nodeFields lists the state of a node, by the reason why a session cannot find it older on its gateway or its delegate
+// than it has seen it on the other.
+var nodeFields = map[string]string{
+	"is in forward.Horizon": "Manager.statistics Cluster.xids Cluster.Clock",
+	"is current on all nodes when a commit returns, or by Forwarder.deactivate": `Manager.current Server.budgets
+		Server.plans Server.features`,
+	"is stored, or collected from all nodes": `Server.scans Server.queue Server.statistics Server.planHistory
+		Server.contention Server.ended Server.sessions Cluster.outcomes Manager.locks`,
+	"is an estimate that may lag": "Server.changes",
+	"is invisible to a session, or the same on all nodes": `Server.config Server.memory Server.cacheMemory Server.parsed
+		Server.defaults Server.statements Server.cluster Server.notifying Server.notifiers Server.exchange Server.links
+		Server.peers Server.starting Server.mu Server.lastPID Server.closed
+		Cluster.DB Cluster.Logger Cluster.Manager Cluster.Peers Cluster.Topology Cluster.floors
+		Manager.changeSerial Manager.config Manager.process Manager.ctx Manager.cancel Manager.done Manager.expiration
+		Manager.term Manager.rejoinedIn Manager.wasExcluded Manager.leased Manager.settled Manager.used
+		Manager.leasePins Manager.pollNow Manager.resume Manager.peers Manager.changed Manager.refreshing Manager.mu
+		Manager.nextID Manager.endID Manager.allocating Manager.polled Manager.acknowledged`,
+	"describes the node that runs the statement": "Server.info Cluster.Node",
+}
+
+func TestNodeStateIsClassified(t *testing.T) {
+	classified := strings.Fields(strings.Join(slices.Collect(maps.Values(nodeFields)), " "))
+	for _, owner := range []reflect.Type{
+		reflect.TypeFor[Server](), reflect.TypeFor[transaction.Cluster](), reflect.TypeFor[catalog.Manager](),
+	} {
+		for field := range owner.Fields() {
+			if name := owner.Name() + "." + field.Name; !slices.Contains(classified, name) {
+				t.Errorf("a forwarded session could see %s go back; see Session.horizon", name)
+			}
 		}
 	}
 }

@@ -79,6 +79,7 @@ func (db *DB) PassBarrier(ctx context.Context) error { return db.allClocks.pass(
 // CoverCommits returns when the node's clock is above the timestamps of all commits that were acknowledged before the
 // call. It does not move the snapshot. It fails only if ctx ends.
 func (t *Txn) CoverCommits(ctx context.Context) error {
+	kvpb.ReportBarrier(ctx)
 	if t.db.boundsCommits(nil) {
 		return nil
 	}
@@ -256,7 +257,7 @@ type certainSpans struct {
 // RemoveUncertaintyIn is RemoveUncertainty for the reads of a ReadCommitted statement within some spans of addresses.
 // Its other reads may keep their uncertainty interval. It sends no request, and returns false unless this node holds
 // the leases of the spans and nothing depends on the snapshot yet. The caller must not modify the spans afterwards.
-func (t *Txn) RemoveUncertaintyIn(spans []kvpb.Span) bool {
+func (t *Txn) RemoveUncertaintyIn(ctx context.Context, spans []kvpb.Span) bool {
 	if invariants.Enabled && t.options.Isolation != kvpb.ReadCommitted {
 		invariants.Violated("later statements could read the snapshot outside of its certain spans")
 	}
@@ -270,6 +271,7 @@ func (t *Txn) RemoveUncertaintyIn(spans []kvpb.Span) bool {
 	if !everywhere && !t.db.boundsCommits(spans) {
 		return false
 	}
+	kvpb.ReportBarrier(ctx)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.certain = everywhere

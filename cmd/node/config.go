@@ -89,6 +89,8 @@ type Config struct {
 	Transport func(raftstore.Transport) raftstore.Transport
 	// ProcessorWait, if set, replaces the measurement of how long the node waits for a processor.
 	ProcessorWait func() time.Duration
+	// ProcessorTime returns the processor time that the node has used.
+	ProcessorTime func() time.Duration
 	// TinyLimits makes transactions flush their writes and store their locks almost at once, as otherwise only very
 	// large ones do. It also makes ranges of some kilobytes count as large.
 	TinyLimits bool
@@ -114,6 +116,8 @@ func DefaultConfig() Config {
 		MaxOffset:    500 * time.Millisecond,
 		LogFormat:    "human",
 		LogLevel:     "info",
+
+		ProcessorTime: processorTime,
 
 		DrainNotice:   8 * time.Second,
 		DrainPoolWait: 25 * time.Second,

@@ -357,7 +357,7 @@ func (n *Node) startKV(running context.Context) error {
 		OnProposalEnd:  n.timings.proposal,
 		OnReachability: n.noteReachability,
 		AwaitPolicies:  true,
-		ProcessorTime:  processorTime,
+		ProcessorTime:  n.config.ProcessorTime,
 		PieceBytes:     pieceBytes,
 		TinyLogs:       n.config.TinyLogs,
 		FixedLeases:    n.config.FixedLeases,
@@ -460,6 +460,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Stalled: func() bool { return n.condition() == kvpb.DiskStalled }, DecodeValue: rowenc.DecodeValue,
 	})
 	n.admission = admission.NewController()
+	n.admission.ProcessorTime = n.config.ProcessorTime
 	n.jobs = jobs.NewRegistry(jobs.Config{
 		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, Unfit: func() bool { return n.handicap() != "" },
 		OnFailure: n.recordJobFailure,

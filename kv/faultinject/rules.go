@@ -315,6 +315,9 @@ const (
 	OnlyReadsRunAgain
 	// LostBlocksStayFailed requires a failed block after the loss of a delegate. If it is broken, the block ends.
 	LostBlocksStayFailed
+	// LocksOutlastLostCommits requires a gateway to keep its advisory locks until a lost delegate can no longer commit.
+	// If it is broken, it releases them at once.
+	LocksOutlastLostCommits
 	// StatePrecedesOutput requires a gateway to know the changes of a session before its client does. If it is broken,
 	// it learns of them only at the end of the forwarding.
 	StatePrecedesOutput
@@ -438,6 +441,7 @@ var names = [count]string{
 	LostCommitsAreUnknown:        "the outcome of a lost delegate's commit is unknown",
 	OnlyReadsRunAgain:            "a gateway repeats only reads",
 	LostBlocksStayFailed:         "the block of a lost delegate stays failed",
+	LocksOutlastLostCommits:      "advisory locks outlast a lost delegate's commit",
 	StatePrecedesOutput:          "a gateway learns of a session's changes before its client",
 }
 

@@ -26,19 +26,36 @@ func MeterOf(ctx context.Context) *Meter {
 	return m
 }
 
-type contentionKey struct{}
-
-// WithContentionObserver returns a context whose batches pass each of their lock waits to observe when they return.
-// observe must be safe for concurrent use.
-func WithContentionObserver(ctx context.Context, observe func(Contention)) context.Context {
-	return context.WithValue(ctx, contentionKey{}, observe)
+// Observer is told what the batches of a context do. It must be safe for concurrent use.
+type Observer interface {
+	// NoteBatch is called for each response of a node.
+	NoteBatch(NodeID)
+	// NoteBarrier is called for each clock barrier, even if it was unnecessary because this node holds the leases.
+	NoteBarrier()
+	// NoteWait is called for each lock wait, once its batch has returned.
+	NoteWait(Contention)
 }
 
-// ReportContention passes lock waits to the context's observer, if it has one.
-func ReportContention(ctx context.Context, waits []Contention) {
-	for _, w := range waits {
-		if observe, ok := ctx.Value(contentionKey{}).(func(Contention)); ok {
-			observe(w)
+type observerKey struct{}
+
+// WithObserver returns a context whose batches are reported to o.
+func WithObserver(ctx context.Context, o Observer) context.Context {
+	return context.WithValue(ctx, observerKey{}, o)
+}
+
+// ReportBatch passes a node's response and its lock waits to the context's Observer, if it has one.
+func ReportBatch(ctx context.Context, node NodeID, waits []Contention) {
+	if o, ok := ctx.Value(observerKey{}).(Observer); ok {
+		o.NoteBatch(node)
+		for _, w := range waits {
+			o.NoteWait(w)
 		}
+	}
+}
+
+// ReportBarrier calls NoteBarrier of the context's Observer, if it has one.
+func ReportBarrier(ctx context.Context) {
+	if o, ok := ctx.Value(observerKey{}).(Observer); ok {
+		o.NoteBarrier()
 	}
 }

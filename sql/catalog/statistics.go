@@ -59,11 +59,10 @@ func countersKey(id ID) []byte {
 type statisticsCache struct {
 	// epoch increases whenever statistics become outdated. It has a meaning only on this node.
 	epoch atomic.Uint64
+	// log is the last statistics log that has been applied, or nil. It is replaced under mu.
+	log atomic.Pointer[[]byte]
 
 	mu sync.Mutex // guards the fields below
-	// log is the last statistics log that has been applied, and logged is its epoch.
-	log    []byte
-	logged uint64
 	// unstored has the changes that this node's sessions have committed, and that the row counters do not include yet.
 	unstored map[ID]unstoredChanges
 	// known holds the cached statistics. A nil entry means that the table has none.
@@ -205,7 +204,7 @@ func (c *statisticsCache) applyLog(log []byte) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before := c.logged
+	_, before := c.lastLog()
 	if epoch <= before {
 		return nil
 	}
@@ -219,22 +218,28 @@ func (c *statisticsCache) applyLog(log []byte) error {
 			c.outdateLocked(id)
 		}
 	}
-	c.log, c.logged = slices.Clone(log), epoch
+	c.log.Store(new(slices.Clone(log)))
 	c.epoch.Add(1)
 	return nil
+}
+
+// lastLog returns the last statistics log that has been applied, and its epoch.
+func (c *statisticsCache) lastLog() (log []byte, epoch uint64) {
+	if last := c.log.Load(); last != nil {
+		return *last, binary.BigEndian.Uint64((*last)[1:])
+	}
+	return nil, 0
 }
 
 // ExportAnalyses returns the statistics log for ImportAnalyses on another node, or nil if that knows it already. shared
 // is the epoch that both nodes know, which either method updates. The caller must not change the result.
 func (m *Manager) ExportAnalyses(shared *uint64) []byte {
-	c := &m.statistics
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.logged <= *shared {
+	log, epoch := m.statistics.lastLog()
+	if epoch <= *shared {
 		return nil
 	}
-	*shared = c.logged
-	return c.log
+	*shared = epoch
+	return log
 }
 
 // ImportAnalyses discards the statistics that are outdated according to the result of ExportAnalyses, without waiting

@@ -73,7 +73,7 @@ func (r *barrierRace) commitAhead(written ...[]byte) {
 func (r *barrierRace) beginAt(key []byte) (x *txn.Txn, skipped bool) {
 	x = r.reader.Begin(txn.Options{Isolation: kvpb.ReadCommitted})
 	x.BeginStatement()
-	skipped = x.RemoveUncertaintyIn([]kvpb.Span{{Key: key, EndKey: keys.PrefixEnd(key)}})
+	skipped = x.RemoveUncertaintyIn(r.t.Context(), []kvpb.Span{{Key: key, EndKey: keys.PrefixEnd(key)}})
 	if !skipped {
 		r.must(x.RemoveUncertainty(r.t.Context()))
 	}

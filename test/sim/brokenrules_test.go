@@ -225,10 +225,11 @@ var brokenRules = []brokenRule{
 // directedTests has the rules whose violation is detected by a simulation with a fixed script. Random workloads keep
 // little state in their sessions, and send no pipelines.
 var directedTests = map[faultinject.Rule]func(*testing.T){
-	faultinject.LostCommitsAreUnknown: TestLostResponses,
-	faultinject.OnlyReadsRunAgain:     TestLostResponses,
-	faultinject.LostBlocksStayFailed:  TestLostPipeline,
-	faultinject.StatePrecedesOutput:   TestSessionSurvivesItsDelegate,
+	faultinject.LostCommitsAreUnknown:   TestLostResponses,
+	faultinject.OnlyReadsRunAgain:       TestLostResponses,
+	faultinject.LostBlocksStayFailed:    TestLostPipeline,
+	faultinject.LocksOutlastLostCommits: TestLocksOutlastLostCommit,
+	faultinject.StatePrecedesOutput:     TestSessionSurvivesItsDelegate,
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,9 +32,14 @@ type forwardingCluster struct {
 }
 
 func withForwarding(t *testing.T, fn func(*testing.T, forwardingCluster)) {
+	withConfiguredForwarding(t, func(int, *node.Config) {}, fn)
+}
+
+func withConfiguredForwarding(t *testing.T, configure func(int, *node.Config), fn func(*testing.T, forwardingCluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1, Configure: func(_ int, c *node.Config) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1, Configure: func(machine int, c *node.Config) {
 			c.FixedLeases = true
+			configure(machine, c)
 		}})
 		c.Await("all replicas have caught up", c.IsCaughtUp)
 		setRoundTrip(c, 10*time.Millisecond)
@@ -597,6 +603,101 @@ func TestPlansFollowTheSessionsAnalysis(t *testing.T) {
 			plan := s.rows("EXPLAIN SELECT FROM u WHERE n = 0")
 			if !strings.Contains(plan, fmt.Sprintf("rows=%d ", n)) {
 				t.Errorf("%d rows match, but the plan is %s", n, plan)
+			}
+		}
+	})
+}
+
+// The link breaks while a slow commit runs. It may still succeed, but not after a rival has got its advisory lock.
+func TestLocksOutlastLostCommit(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		c.observer.rows(`CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN PERFORM pg_sleep(0.5); RETURN NULL; END';
+			CREATE CONSTRAINT TRIGGER pause AFTER UPDATE ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pause()`)
+		s := c.begin(1)
+		s.rows("SELECT pg_advisory_xact_lock(1)")
+		committed := s.start("COMMIT")
+		time.Sleep(100 * time.Millisecond)
+		c.Network.ResetAtOneEnd(c.gateway.Name, c.holder.Name)
+		c.observer.rows("SELECT pg_advisory_lock(1)")
+		seen := c.observer.rows("SELECT v FROM t WHERE k = 1")
+		expect(t, "COMMIT", committed(), "40003 I")
+		time.Sleep(time.Minute)
+		expect(t, "the row under the rival's lock", seen+c.observer.rows("SELECT v FROM t WHERE k = 1"), "11")
+	})
+}
+
+// The leaseholder counts a node with a stalled disk as unresponsive, and would break its link after the first request.
+func TestUnresponsiveGatewayIsRefused(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		c.gateway.Disk().Stall()
+		defer c.gateway.Disk().Heal()
+		for range 10 {
+			time.Sleep(time.Second)
+			expect(t, "a write", s.outcome("UPDATE t SET v = v + 1 WHERE k = 1"), "UPDATE 1 I")
+		}
+	})
+}
+
+// forwardedOf runs a transaction 100 times, and returns how often it has been forwarded.
+func (c forwardingCluster) forwardedOf(s placementSession, requests ...string) int64 {
+	before, _ := c.gateway.Node().Forwarded()
+	for range 100 {
+		for _, text := range requests {
+			s.rows(text)
+		}
+	}
+	after, _ := c.gateway.Node().Forwarded()
+	return after - before
+}
+
+// All transactions begin with the same plan. The gateway buffers writes, and reads them without a round trip.
+func TestForwardingStopsWhereItCostsRoundTrips(t *testing.T) {
+	const update, read = "UPDATE t SET v = v + 1 WHERE k = 1", "SELECT v FROM t WHERE k = 1"
+	buffered := []string{"BEGIN", update, read, read, "COMMIT"}
+	dependent := []string{
+		"BEGIN", update, "DO 'BEGIN FOR i IN 2..11 LOOP UPDATE t SET v = v + 1 WHERE k = i; END LOOP; END'", "COMMIT",
+	}
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		for _, step := range []struct {
+			requests    []string
+			least, most int64
+		}{
+			{buffered, 1, 10}, {dependent, 95, 100}, {slices.Concat(buffered, dependent), 200, 200}, {buffered, 1, 30},
+		} {
+			if n := c.forwardedOf(s, step.requests...); n < step.least || n > step.most {
+				t.Errorf("%q: %d transactions were forwarded, want %d to %d", step.requests, n, step.least, step.most)
+			}
+		}
+	})
+}
+
+func TestSaturatedLeaseholderShedsWork(t *testing.T) {
+	var isSaturated atomic.Bool
+	saturable := func(machine int, c *node.Config) {
+		var used atomic.Int64
+		c.ProcessorTime = func() time.Duration {
+			if machine == 0 && isSaturated.Load() {
+				used.Add(int64(time.Hour))
+			}
+			return time.Duration(used.Load())
+		}
+	}
+	withConfiguredForwarding(t, saturable, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		setRoundTrip(c.Cluster, time.Millisecond)
+		for _, step := range []struct {
+			isSaturated bool
+			least, most int64
+		}{{false, 100, 100}, {true, 1, 50}, {false, 70, 100}} {
+			isSaturated.Store(step.isSaturated)
+			if n := c.forwardedOf(s, "UPDATE t SET v = v + 1 WHERE k = 1"); n < step.least || n > step.most {
+				t.Errorf("%+v: %d transactions were forwarded", step, n)
 			}
 		}
 	})

@@ -102,6 +102,7 @@ func (m *Machine) config(p *process) node.Config {
 	c.Listen = func(address string) (net.Listener, error) { return host.Listen(address) }
 	c.Dial = host.Dial
 	c.ProcessorWait = func() time.Duration { return time.Microsecond + time.Duration(m.processorWait.Load()) }
+	c.ProcessorTime = func() time.Duration { return 0 }
 	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, p} }
 	if m.cluster.options.RealTime {
 		c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = node.Bytes(64<<20), node.Bytes(512<<20), node.Bytes(1<<30)

@@ -139,6 +139,19 @@ func (n *Network) Cut(from, to string) {
 	n.linkLocked(from, to).cut = true
 }
 
+// ResetAtOneEnd resets the open connections between two hosts at the first one. The peer notices only when it writes.
+func (n *Network) ResetAtOneEnd(host, peer string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for h := range n.halves {
+		if h.reader.name == host && h.writer.name == peer {
+			h.endLocked(errReset)
+		} else if h.reader.name == peer && h.writer.name == host {
+			h.link = &link{cut: true}
+		}
+	}
+}
+
 // IsCut reports whether the link from one host to another is cut.
 func (n *Network) IsCut(from, to string) bool {
 	n.mu.Lock()

@@ -37,11 +37,16 @@ const (
 	// A node has clients if it admits clientRate statements per second, as measured over at least rateInterval. A
 	// session that watches the progress of a job stays below that rate.
 	clientRate, rateInterval = 50, 250 * time.Millisecond
+	// The processors are saturated if they have been busy for saturatedShare of at least usageInterval.
+	saturatedShare, usageInterval = 0.9, 50 * time.Millisecond
 )
 
 // Controller admits the statements of a node. It is safe for concurrent use. It need not be closed, because its timer
 // runs only while statements are waiting.
 type Controller struct {
+	// ProcessorTime, if it is set before the first call, returns the processor time that the process has used.
+	ProcessorTime func() time.Duration
+
 	start time.Time
 
 	mu    sync.Mutex // guards the fields below
@@ -57,6 +62,13 @@ type Controller struct {
 	ticking    bool
 	yield      bool
 	statistics Statistics
+	usage      usage
+}
+
+// usage is the last measurement of the processors.
+type usage struct {
+	at, used    time.Duration
+	isSaturated bool
 }
 
 // Statistics describes a Controller.
@@ -236,10 +248,18 @@ func (c *Controller) mustPause(now time.Duration) bool {
 	return busy
 }
 
-// IsOverloaded reports whether more statements wait than run.
+// IsOverloaded reports whether the node should get less work, because more statements wait than run or because its
+// processors are saturated.
 func (c *Controller) IsOverloaded() bool {
-	s := c.Statistics()
-	return s.Waiting > s.Limit
+	now := time.Since(c.start)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if elapsed := now - c.usage.at; elapsed >= usageInterval && c.ProcessorTime != nil {
+		used := c.ProcessorTime()
+		share := float64(used-c.usage.used) / float64(elapsed) / float64(c.queue.processors)
+		c.usage = usage{at: now, used: used, isSaturated: share >= saturatedShare}
+	}
+	return c.usage.isSaturated || c.queue.waiters.Len() > c.queue.limit
 }
 
 // Statistics returns the current figures.

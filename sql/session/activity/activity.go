@@ -47,7 +47,8 @@ type Activity struct {
 	// Terminated is the reason why the session must end. It is changed under mu.
 	Terminated atomic.Pointer[pgerror.Error]
 	// Waits collects the lock waits of the running statement.
-	Waits querystats.Waits
+	Waits   querystats.Waits
+	savings savings
 	// AwaitsAdmission is set while the running statement is in the queue of admission control.
 	AwaitsAdmission atomic.Bool
 	// AwaitsTicket is set while it waits because its role is running too many. Meter charges its processor time.
@@ -100,7 +101,7 @@ func (a *Activity) Init() {
 }
 
 func (a *Activity) renewContext() {
-	observed := kvpb.WithContentionObserver(context.Background(), a.Waits.Add)
+	observed := kvpb.WithObserver(context.Background(), a)
 	a.Ctx, a.cancel = context.WithCancelCause(budget.WithMeter(observed, &a.Meter))
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -104,6 +105,7 @@ func (a *Locks) Serve(ctx context.Context, c *forward.Call, r *forward.Result) e
 // no lock may pass to another session before the commit's deadline, so LoseDelegate first waits for a few seconds.
 func (a *Locks) LoseDelegate(mayCommit bool) {
 	clock := a.DB.Clock()
+	mayCommit = mayCommit && !faultinject.Broken(faultinject.LocksOutlastLostCommits)
 	for mayCommit && a.HoldsAny() && clock.Now().LessEq(a.promised) {
 		time.Sleep(time.Duration(a.promised.WallTime-clock.Now().WallTime) + time.Millisecond)
 	}

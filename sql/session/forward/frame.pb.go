@@ -113,9 +113,9 @@ type Begin struct {
 type End struct {
 	// Misplaced is the first key that the transaction has used, if the delegate's node does not have its lease.
 	Misplaced []byte
-	// Scattered is set if most of its statements have used the data of other nodes.
-	Scattered bool
-	// Overloaded is set if statements are waiting for admission on the delegate's node.
+	// Saved is the result of activity.Activity.Savings.
+	Saved int64
+	// Overloaded is set if the delegate's node should get less work.
 	Overloaded bool
 	// Query is the text of the last statement, if there have been several.
 	Query string
@@ -123,10 +123,10 @@ type End struct {
 
 // State has what has changed in a session since the last State on its link, in either direction.
 type State struct {
-	// Status is a transaction.State. Began is now(), and Time the sender's time of day, as values of timestamptz.
+	// Status is a transaction.State. Began is now(), as a value of timestamptz.
 	Status     uint64
 	Began      int64
-	Time       int64
+	Horizon    Horizon
 	Settings   *Settings
 	Statements []Statement
 	Sequences  *Sequences
@@ -141,9 +141,16 @@ type State struct {
 	// UnnamedEffect is that of the unnamed statement. HasControlPortal is set if a portal's effect is not Plain.
 	UnnamedEffect    Effect
 	HasControlPortal bool
-	// HighestNumber is transaction.Transaction.HighestXID.
-	HighestNumber uint64
-	// Analyses is the result of catalog.Manager.ExportAnalyses. A session's plans must follow its own ANALYZE.
+}
+
+// Horizon describes the newest state of the sender's node that the session may have seen. The receiver must not show it
+// an older one.
+type Horizon struct {
+	// Time is the time of day, as a value of timestamptz.
+	Time int64
+	// TransactionNumber is transaction.Transaction.HighestXID.
+	TransactionNumber uint64
+	// Analyses is the result of catalog.Manager.ExportAnalyses.
 	Analyses []byte
 }
 
@@ -415,7 +422,7 @@ func (m *Begin) Unmarshal(b []byte) error {
 // Append appends the encoding of m to b.
 func (m *End) Append(b []byte) []byte {
 	b = wire.AppendBytes(b, 1, m.Misplaced)
-	b = wire.AppendBool(b, 2, m.Scattered)
+	b = wire.AppendInt(b, 2, m.Saved)
 	b = wire.AppendBool(b, 3, m.Overloaded)
 	b = wire.AppendString(b, 4, m.Query)
 	return b
@@ -429,7 +436,7 @@ func (m *End) Unmarshal(b []byte) error {
 		case 1:
 			m.Misplaced = d.Bytes()
 		case 2:
-			m.Scattered = d.Bool()
+			m.Saved = d.Int()
 		case 3:
 			m.Overloaded = d.Bool()
 		case 4:
@@ -443,7 +450,7 @@ func (m *End) Unmarshal(b []byte) error {
 func (m *State) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 1, m.Status)
 	b = wire.AppendInt(b, 2, m.Began)
-	b = wire.AppendInt(b, 3, m.Time)
+	b = wire.AppendMessage(b, 3, m.Horizon.Append)
 	if m.Settings != nil {
 		b = wire.AppendMessage(b, 4, m.Settings.Append)
 	}
@@ -459,8 +466,6 @@ func (m *State) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 10, m.Unnamed)
 	b = wire.AppendUint(b, 11, uint64(m.UnnamedEffect))
 	b = wire.AppendBool(b, 12, m.HasControlPortal)
-	b = wire.AppendUint(b, 13, m.HighestNumber)
-	b = wire.AppendBytes(b, 14, m.Analyses)
 	return b
 }
 
@@ -474,7 +479,7 @@ func (m *State) Unmarshal(b []byte) error {
 		case 2:
 			m.Began = d.Int()
 		case 3:
-			m.Time = d.Int()
+			d.Check(m.Horizon.Unmarshal(d.Bytes()))
 		case 4:
 			m.Settings = new(Settings)
 			d.Check(m.Settings.Unmarshal(d.Bytes()))
@@ -496,9 +501,29 @@ func (m *State) Unmarshal(b []byte) error {
 			m.UnnamedEffect = Effect(d.Uint())
 		case 12:
 			m.HasControlPortal = d.Bool()
-		case 13:
-			m.HighestNumber = d.Uint()
-		case 14:
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Horizon) Append(b []byte) []byte {
+	b = wire.AppendInt(b, 1, m.Time)
+	b = wire.AppendUint(b, 2, m.TransactionNumber)
+	b = wire.AppendBytes(b, 3, m.Analyses)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Horizon) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Time = d.Int()
+		case 2:
+			m.TransactionNumber = d.Uint()
+		case 3:
 			m.Analyses = d.Bytes()
 		}
 	}

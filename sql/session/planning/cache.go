@@ -73,8 +73,8 @@ type Cached struct {
 	// last search for it.
 	corrector      atomic.Pointer[corrector]
 	correctorsSeen atomic.Uint64
-	// ScatteredUntil is 0, or the timestamptz until which the transactions that begin with the plan are not forwarded.
-	ScatteredUntil atomic.Int64
+	// Balance decides whether the transactions that begin with the plan are forwarded.
+	Balance Balance
 	// queryID identifies the statement, once a search for the corrector has needed that.
 	queryID atomic.Int64
 	// goodRuns counts the executions that went as estimated. suspected is set once another has asked for statistics.

@@ -29,7 +29,7 @@ func (ps *Set) guardAgainstUncertainty(ctx context.Context, p *Portal) error {
 	p.optimistic = protection == attempt.Optimistic
 	needsBarrier := protection == attempt.BarrierFirst || protection == attempt.BarrierIfNeeded
 	endsWithStatement := !q.Cursor && !q.Limited
-	if needsBarrier && q.ReadCommitted && endsWithStatement && ps.Tx.KV.RemoveUncertaintyIn(c.Spans) {
+	if needsBarrier && q.ReadCommitted && endsWithStatement && ps.Tx.KV.RemoveUncertaintyIn(ctx, c.Spans) {
 		return nil
 	}
 	switch protection {
