@@ -220,15 +220,17 @@ type contention struct {
 const minContendingProcessors = 8
 
 // limits takes the total waits for a range's mutexes and for conflicting requests, and reports whether the mutexes have
-// limited the range since the last call. On average, at least one request must have been waiting for them. Waits for
-// conflicts must have been shorter, because the queue of a hot row also keeps mutexes busy and cannot be divided.
+// limited the range since the last call. The waiting requests must have been enough for the idle processors, because a
+// split makes transactions more expensive. Waits for conflicts must have been shorter, because the queue of a hot row
+// also keeps mutexes busy and cannot be divided.
 func (c *contention) limits(now time.Time, mutexes, conflicts time.Duration, node nodeLoad) bool {
 	last := *c
 	*c = contention{now, mutexes, conflicts}
 	if last.at.IsZero() || node.saturated || node.processors < minContendingProcessors {
 		return false
 	}
-	return mutexes-last.mutexes > max(now.Sub(last.at), conflicts-last.conflicts)
+	idle := time.Duration((1 - saturatedShare) * float64(node.processors) * float64(now.Sub(last.at)))
+	return mutexes-last.mutexes > max(idle, conflicts-last.conflicts)
 }
 
 // waited returns the total time for which requests have waited for the range's mutexes, and for conflicts.

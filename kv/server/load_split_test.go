@@ -164,12 +164,12 @@ func TestOnlyContentionThatASplitRelievesCounts(t *testing.T) {
 		limits             bool
 	}{
 		{"the first interval", time.Hour, 0, large, false},
-		{"contended mutexes", 3 * time.Second, time.Second, large, true},
-		{"short waits", time.Second / 2, 0, large, false},
-		{"a hot row", 3 * time.Second, 20 * time.Second, large, false},
-		{"a small machine", 3 * time.Second, 0, nodeLoad{processors: 4}, false},
-		{"no idle processors", 3 * time.Second, 0, nodeLoad{processors: 64, saturated: true}, false},
-		{"contended mutexes again", 3 * time.Second, 0, large, true},
+		{"contended mutexes", 30 * time.Second, time.Second, large, true},
+		{"short waits", 10 * time.Second, 0, large, false},
+		{"a hot row", 30 * time.Second, 200 * time.Second, large, false},
+		{"a small machine", 30 * time.Second, 0, nodeLoad{processors: 4}, false},
+		{"no idle processors", 30 * time.Second, 0, nodeLoad{processors: 64, saturated: true}, false},
+		{"contended mutexes again", 30 * time.Second, 0, large, true},
 	} {
 		now = now.Add(time.Second)
 		if c.limits(now, c.mutexes+step.mutexes, c.conflicts+step.conflicts, step.node) != step.limits {
