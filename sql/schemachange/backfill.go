@@ -40,8 +40,8 @@ type indexBuild struct {
 	// separateTxns is set if each chunk uses its own transaction instead of the statement's.
 	separateTxns bool
 	// ingest is set if the entries are ingested as SSTables, outside any transaction. No transaction may read the
-	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must be neither
-	// unique nor recorded.
+	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must not be
+	// recorded. See ingestUnique for unique ones.
 	ingest bool
 	// inserts is set if the build copies rows that the user is adding to the table, as in a bulk load. A duplicate key
 	// is then reported with INSERT's error message instead of CREATE INDEX's.
@@ -70,8 +70,8 @@ func (b *indexBuild) assertConcurrent() {
 		invariants.Violated("a concurrent build for table %q runs in the statement's transaction", b.target.Name)
 	}
 	for _, ix := range b.indexes {
-		if b.ingest && (ix.Unique || ix.Recorded) {
-			invariants.Violated("the unique or recorded index %q is ingested while others write it", ix.Name)
+		if b.ingest && ix.Recorded {
+			invariants.Violated("the recorded index %q is ingested while others write it", ix.Name)
 		}
 	}
 }

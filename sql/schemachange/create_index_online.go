@@ -101,14 +101,7 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}
-	version, err := env.tx.stepOnline(ctx, CreatingIndex, id,
-		func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-			return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
-		})
-	if err != nil {
-		return err
-	}
-	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
+	if err := env.publishToWriters(ctx, id, ix); err != nil {
 		return err
 	}
 	source, err := env.tx.committedTable(ctx, id)
@@ -126,37 +119,84 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	b := indexBuild{
 		env: env, source: source, target: source, indexes: []*catalog.Index{target}, concurrent: true,
 		separateTxns: true,
-		ingest:       !small && !target.Unique && !target.Recorded && env.tx.canLoad(),
+		ingest:       !small && !target.Recorded && env.tx.canLoad(),
 	}
-	if err := b.run(ctx); err != nil || !target.Unique || target.Recorded {
+	if !target.Unique || target.Recorded {
+		return b.run(ctx)
+	}
+	if b.ingest {
+		if isComplete, err := b.ingestUnique(ctx); isComplete || err != nil {
+			return err
+		}
+		b.ingest = false // Only transactions can tell a duplicate from a key that has moved to another row.
+	}
+	if err := b.run(ctx); err != nil {
 		return err
 	}
-	env.progress.Update(func(p *catalog.Progress) { p.Phase = "index validation: scanning table" })
-	return b.verifyCount(ctx)
+	found, wanted, err := b.count(ctx)
+	if err == nil && found != wanted {
+		return pgerror.Newf(pgerror.DataCorrupted, "new index %q has %d entries for %d rows", ix.Name, found, wanted).
+			WithHint("The index has not been created. Try again, and report this error.")
+	}
+	return err
 }
 
-// verifyCount returns XX001 unless a unique index that has been built online has as many entries as it should. Only in
-// such an index can the writer of one row remove the entry of another, and a missing entry would admit duplicates.
-func (b *indexBuild) verifyCount(ctx context.Context) error {
+// ingestUnique ingests the entries of a unique index that others write, and reports whether each row has one now.
+//
+// An ingested entry yields to any write of its key, so no entry is left without its row. The index is therefore correct
+// if it has as many entries as rows. But ingestion conflicts with no reader, so a writer that has found a key free can
+// still replace its entry. The count waits until those writers have ended.
+func (b *indexBuild) ingestUnique(ctx context.Context) (isComplete bool, _ error) {
+	env, table, ix := b.env, b.target.ID, b.indexes[0]
+	loadErr := b.run(ctx)
+	if loadErr != nil && pgerror.Code(loadErr) != pgerror.UniqueViolation {
+		return false, loadErr
+	}
+	env.progress.Update(func(p *catalog.Progress) { p.Phase = "waiting for writers before validation" })
+	if err := env.publishToWriters(ctx, table, ix); err != nil || loadErr != nil {
+		return false, err
+	}
+	if err := env.tx.db.PassBarrier(ctx); err != nil { // The count must include their commits.
+		return false, err
+	}
+	found, wanted, err := b.count(ctx)
+	return found == wanted && err == nil, err
+}
+
+// publishToWriters commits a version of a table in which ix is WriteOnly, and waits for the writers of older ones.
+func (env *Env) publishToWriters(ctx context.Context, table catalog.ID, ix *catalog.Index) error {
+	version, err := env.tx.stepOnline(ctx, CreatingIndex, table,
+		func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+			return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
+		})
+	if err != nil {
+		return err
+	}
+	return env.catalog.WaitForWriters(ctx, table, version)
+}
+
+// count returns the number of entries that a unique index has now, and the number that it should have. Only in such an
+// index can the writer of one row remove the entry of another, and a missing entry would admit duplicates.
+func (b *indexBuild) count(ctx context.Context) (found, wanted int, _ error) {
 	env, layout := b.env, rowenc.NewLayout(b.target, b.indexes[0])
+	env.progress.Update(func(p *catalog.Progress) { p.Phase = "index validation: scanning table" })
 	t := env.tx.db.Begin(txn.Options{Name: "verify index", AsOf: env.tx.db.Clock().Now()})
 	isPartial := layout.Index.Predicate != 0
 	s, err := env.newRowScanner(b.source, func(catalog.ColumnID) bool { return isPartial })
 	if err != nil {
-		return err
+		return 0, 0, err
 	}
 	defer env.session.ActAs(b.target.Owner)()
 	defer env.session.Scanning(b.source)()
-	wanted, found := 0, 0
 	for !s.done() {
 		rows, next, err := s.chunk(ctx, t)
 		if err != nil {
-			return err
+			return 0, 0, err
 		}
 		for _, row := range rows {
 			if isPartial {
 				if err := b.convert(row); err != nil {
-					return err
+					return 0, 0, err
 				}
 			}
 			if layout.HasEntryFor(row) {
@@ -170,16 +210,11 @@ func (b *indexBuild) verifyCount(ctx context.Context) error {
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, TargetBytes: chunkBytes,
 		})
 		if err != nil {
-			return err
+			return 0, 0, err
 		}
 		found, span = found+len(responses[0].Rows), responses[0].Resume
 	}
-	if found != wanted {
-		return pgerror.Newf(pgerror.DataCorrupted, "new index %q has %d entries for %d rows",
-			layout.Index.Name, found, wanted).
-			WithHint("The index has not been created. Try again, and report this error.")
-	}
-	return nil
+	return found, wanted, nil
 }
 
 // changeJobIndex changes the index that belongs to a job. It fails if another transaction has dropped the index.

@@ -53,21 +53,27 @@ type change struct {
 	locksBoth bool
 }
 
+// manyRows makes an index of child large enough to be ingested.
+const manyRows = "INSERT INTO child SELECT i, NULL, i, 0 FROM generate_series(2001, 5400) i;"
+
 // duplicates puts the second rows with three tags two chunks of the backfill after the first. One would not do, because
 // the transaction of the next chunk has its snapshot when it is paused.
-const duplicates = `INSERT INTO child SELECT i, NULL, i, 0 FROM generate_series(2001, 5400) i;
-	INSERT INTO child VALUES (8001, NULL, 2001, 0), (8002, NULL, 2002, 0), (8003, NULL, 2003, 0)`
+const duplicates = manyRows +
+	"INSERT INTO child VALUES (8001, NULL, 2001, 0), (8002, NULL, 2002, 0), (8003, NULL, 2003, 0)"
+
+const createUnique = "CREATE UNIQUE INDEX CONCURRENTLY ON child (tag) INCLUDE (note)"
 
 var changes = map[schemachange.OnlineChange][]change{
 	schemachange.CreatingIndex: {
 		{statement: "CREATE INDEX CONCURRENTLY ON child (code)"},
-		{statement: "CREATE INDEX ON child (code) WHERE tag > 0", setup: duplicates}, // This one is ingested.
+		{statement: "CREATE INDEX ON child (code) WHERE tag > 0", setup: manyRows},
+		{statement: createUnique, setup: "CREATE INDEX ON child (code);" + manyRows},
 		{
-			statement: "CREATE UNIQUE INDEX CONCURRENTLY ON child (tag) INCLUDE (note)",
+			statement: createUnique,
 			setup:     "CREATE INDEX ON child (code);" + duplicates,
 			repair: `DELETE FROM child WHERE id = 8001; UPDATE child SET note = 1 WHERE id = 8002;
 				INSERT INTO child VALUES (8002), (8003) ON CONFLICT (id) DO UPDATE SET tag = child.id`,
-			lastRepair: 3, // The first chunk has been indexed.
+			lastRepair: 4, // The ingestion has failed, and the first chunk has been indexed.
 		},
 	},
 	schemachange.RebuildingIndex: {
@@ -140,6 +146,42 @@ func TestPhases(t *testing.T) {
 	for _, c := range lockingChanges {
 		inEachPhase(c, "lock tables")
 	}
+}
+
+// TestDuplicateDuringBuild writes a duplicate in each phase, and commits it once the build has ended or waits for it.
+func TestDuplicateDuringBuild(t *testing.T) {
+	for _, level := range levels {
+		for _, write := range []string{
+			"INSERT INTO child VALUES (9001, NULL, 2001, 0)", "UPDATE child SET tag = 2001 WHERE id = 5400",
+		} {
+			for phase, ended := 0, false; !ended && !t.Failed(); phase++ {
+				synctest.Test(t, func(t *testing.T) {
+					r := start(t, change{statement: createUnique, setup: manyRows})
+					ended = r.testDuplicate(phase, "BEGIN ISOLATION LEVEL "+level+"; "+write)
+				})
+			}
+		}
+	}
+}
+
+func (r *run) testDuplicate(phase int, write string) (ended bool) {
+	for r.phase < phase && len(r.outcome) == 0 {
+		r.advance()
+	}
+	ended = len(r.outcome) > 0
+	conn := r.node.Connect(r.t, "")
+	written := r.await(send(conn, write))
+	for range 20 {
+		r.advance()
+	}
+	committed, built := r.await(send(conn, "COMMIT")), r.await(r.outcome)
+	if isBuilt := built == "CREATE INDEX"; isBuilt == (committed == "COMMIT") || (!isBuilt && built != "23505") {
+		r.t.Errorf("phase %d: %s: %s, then %s, and the build: %s", phase, write, written, committed, built)
+	}
+	if got := r.await(send(r.admin, "SELECT * FROM cairn.check()")); got != "SELECT 0" {
+		r.t.Errorf("phase %d: %s: the check finds %s", phase, write, got)
+	}
+	return ended
 }
 
 // gate holds up the first request of each transaction that works on behalf of another, if an earlier one has
