@@ -44,7 +44,15 @@ type delegate struct {
 	responses chan *forward.Result
 	// changes holds those for the next frame, unless a frame is being sent.
 	changes chan []forward.State
+	// owesLocked is set while the gateway holds table locks for this delegate, and lockedTimer then calls sendLocked.
+	// The element of changes guards both.
+	owesLocked  bool
+	lockedTimer *time.Timer
 }
+
+// lockedDelay is how long a delegate waits for a response that saves it the frame Locked. It must send one of them,
+// because it may come to wait for the gateway's locks.
+const lockedDelay = 10 * time.Millisecond
 
 type asking uint8
 
@@ -183,7 +191,22 @@ func (d *delegate) begin(f *forward.Frame) error {
 		return errGatewayLost
 	}
 	d.input, d.consumed, d.asked = f.Data, 1, notAsked
-	return d.session.Load().Begin(f.Begin, f.Changes)
+	if err := d.session.Load().Begin(f.Begin, f.Changes); err != nil || len(f.Begin.TableLocks) == 0 {
+		return err
+	}
+	changes := <-d.changes
+	d.owesLocked, d.lockedTimer = true, time.AfterFunc(lockedDelay, d.sendLocked)
+	d.changes <- changes
+	return nil
+}
+
+func (d *delegate) sendLocked() {
+	changes := <-d.changes
+	if d.owesLocked {
+		d.owesLocked = false
+		_ = d.link.Send(&forward.Frame{Kind: forward.Locked}) // An error ends the link's context.
+	}
+	d.changes <- changes
 }
 
 // serveMessages is connection.serve until the session returns to its gateway. It returns the reason why it has ended
@@ -240,6 +263,10 @@ func (d *delegate) stage(isLast bool) {
 
 func (d *delegate) send(f *forward.Frame) error {
 	f.Changes = <-d.changes
+	if d.owesLocked {
+		d.owesLocked = false
+		d.lockedTimer.Stop()
+	}
 	err := d.link.Send(f)
 	clear(f.Changes)
 	d.changes <- f.Changes[:0]

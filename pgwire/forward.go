@@ -45,6 +45,7 @@ func (c *connection) query(text string) (isForwarded bool, _ error) {
 	if !errors.Is(err, forward.ErrForward) {
 		return false, err
 	}
+	text = c.forwarder.Text()
 	if c.beginForwarding('Q', append([]byte(text), 0), nil) {
 		return true, nil
 	}

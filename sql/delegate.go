@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/lock"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -46,7 +47,8 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 	d.activity.PID, d.tx.Gateway, d.isDelegate = o.Process, o.Gateway, true
 	kept.Advisory.UseGateway(gateway)
 	kept.Notifications.Gateway, kept.Temporary.Gateway, d.audit.Gateway = gateway, gateway, gateway
-	kept.Temporary.Holder, kept.Portals.Route = jobs.Holder{Claimant: o.Claimant, Node: o.Gateway}, d.checkPlace
+	kept.Temporary.Holder = jobs.Holder{Claimant: o.Claimant, Node: o.Gateway}
+	kept.Portals.Route, d.tx.OnTie = d.checkPlace, func() error { return d.checkPlace(nil, nil) }
 	ctx, cancel := context.WithTimeout(d.activity.Ctx, connectTimeout)
 	defer cancel()
 	err := s.read(ctx, kept.Scope.Names(), func(x *catalog.Transaction) error {
@@ -75,14 +77,22 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 
 // Begin takes over a transaction. After an error the delegate must be closed.
 func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
+	d.kept.Temporary.Use(b.TemporarySchema)
 	for i := range changes {
 		if err := d.importState(&d.shared, &changes[i]); err != nil {
 			return err
 		}
 	}
-	d.tx.Isolation, d.tx.NamedLevel, d.tx.ReadOnly, d.tx.Pipelined = b.Isolation, b.NamedLevel, b.ReadOnly, b.Pipelined
+	if len(changes) > 0 && d.server.config.Catalog.Epoch() < changes[len(changes)-1].Horizon.SchemaEpoch {
+		return errors.New("this node does not know the session's temporary tables yet")
+	}
+	d.tx.Modes = transaction.Modes{Isolation: b.Isolation, NamedLevel: b.NamedLevel, ReadOnly: b.ReadOnly}
+	d.tx.Pipelined, d.tx.KeepsTime = b.Pipelined, b.KeepsTime
 	if !d.tx.HasBlock() && !b.Pipelined { // The first statement begins the transaction.
 		d.control.Follow(transaction.Idle)
+	}
+	if err := d.borrow(b); err != nil {
+		return err
 	}
 	d.activity.BackdateTransaction(d.types.TransactionTime)
 	d.hasPlanned, d.misplaced = false, nil
@@ -93,7 +103,31 @@ func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
 	return nil
 }
 
-// checkPlace implements portal.Set.Route.
+// borrow gives the session the locks and the channels that it has at its gateway.
+func (d *Delegate) borrow(b *forward.Begin) error {
+	ctx := d.activity.Ctx
+	if len(b.TableLocks) > 0 {
+		if err := d.tx.OpenSchema(ctx); err != nil {
+			return err
+		}
+	}
+	for _, l := range b.TableLocks {
+		if err := d.tx.Catalog.Relock(ctx, catalog.TableUse{ID: catalog.ID(l.ID), Mode: lock.Mode(l.Mode)}); err != nil {
+			return err
+		}
+	}
+	if err := d.kept.Notifications.Borrow(b); err != nil {
+		return err
+	}
+	// This comes last, because OpenSchema would confirm the locks, and any call tells the gateway to release its own.
+	err := d.kept.Advisory.Borrow(ctx, b)
+	if d.tx.KV != nil {
+		d.kept.Advisory.Protect(d.tx.KV)
+	}
+	return err
+}
+
+// checkPlace is the delegate's counterpart of Forwarder.route.
 func (d *Delegate) checkPlace(c *planning.Cached, values []types.Datum) error {
 	if d.hasPlanned {
 		return nil
@@ -223,15 +257,22 @@ func (s *Session) importState(shared *sharedState, in *forward.State) error {
 // horizon and advanceTo keep a session from seeing an older state on one of its nodes than it has seen on the other.
 // TestNodeStateIsClassified fails for new state of a node.
 func (s *Session) horizon(shared *sharedState) forward.Horizon {
-	return forward.Horizon{
+	h := forward.Horizon{
 		Time: s.activity.Now(), TransactionNumber: s.tx.HighestXID,
 		Analyses: s.server.config.Catalog.ExportAnalyses(&shared.analyses),
 	}
+	if s.kept.Scope.TemporarySchema != "" {
+		h.SchemaEpoch = s.server.config.Catalog.Epoch()
+	}
+	return h
 }
 
 func (s *Session) advanceTo(shared *sharedState, h *forward.Horizon) error {
 	s.types.NotBefore = h.Time
 	s.tx.HighestXID = max(s.tx.HighestXID, h.TransactionNumber)
+	if s.server.config.Catalog.Epoch() < h.SchemaEpoch {
+		s.server.awaitSchema(context.Background())
+	}
 	return s.server.config.Catalog.ImportAnalyses(&shared.analyses, h.Analyses)
 }
 

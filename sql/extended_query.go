@@ -396,7 +396,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal.Portal, limit int64
 // Sync handles a Sync message, which commits the implicit transaction. The commit can be canceled and is subject to
 // statement_timeout.
 func (s *Session) Sync() error {
-	s.timeoutStart = time.Time{}
+	s.timeoutStart, s.resumption = time.Time{}, resumption{} // A delegate's Bind may have failed.
 	if s.tx.State != transaction.Implicit {
 		s.retrier.NoteDelivery()
 		return s.endImplicit(s.activity.Ctx)

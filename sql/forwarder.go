@@ -10,13 +10,12 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/audit"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/attempt"
 	"github.com/cairndb/cairn/sql/session/client"
 	"github.com/cairndb/cairn/sql/session/control"
 	"github.com/cairndb/cairn/sql/session/forward"
-	"github.com/cairndb/cairn/sql/session/listen"
 	"github.com/cairndb/cairn/sql/session/planning"
 	"github.com/cairndb/cairn/sql/session/portal"
 	"github.com/cairndb/cairn/sql/session/scope"
@@ -51,6 +50,8 @@ type Forwarder struct {
 	offer  offer
 	turn   turn
 	tally  tally
+	// unplanned is the balance of the transactions whose node is chosen without a plan.
+	unplanned planning.Balance
 }
 
 // tally measures what forwarding saves a transaction for which another node has the data, whether it is forwarded or
@@ -66,11 +67,12 @@ type offer struct {
 	mark   control.Mark
 	output int64 // the client.Connection.Mark position
 	portal *portal.Portal
-	locks  int // the number of relations that earlier messages have locked
 	// target is set once a plan has chosen a node. isHarmless is set if the statement may run twice.
 	target     kvpb.NodeID
 	isHarmless bool
-	skip       int // see forward.Begin
+	// text is the query string of the simple protocol, and skip is as in forward.Begin.
+	text string
+	skip int
 }
 
 // turn is the state of the exchange with the active delegate.
@@ -95,7 +97,7 @@ type delegateLink struct {
 func (s *Session) Forwarder() *Forwarder {
 	if s.server.links != nil && !s.request.Replication && s.forwarder == nil {
 		s.forwarder = &Forwarder{s: s, pool: s.server.links}
-		s.kept.Portals.Route = s.forwarder.route
+		s.kept.Portals.Route, s.tx.OnTie = s.forwarder.route, func() error { return s.forwarder.route(nil, nil) }
 	}
 	return s.forwarder
 }
@@ -105,17 +107,17 @@ func (s *Session) Forwarder() *Forwarder {
 func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() error) error {
 	f, isResumed := s.forwarder, s.resumption.isSet
 	s.resumption = resumption{}
-	if f == nil || s.tx.Settled || isResumed {
+	if isResumed {
+		return s.retrier.RunFromHere(ctx, attempt.FirstWork, fn)
+	}
+	if f == nil || s.tx.Settled {
 		return s.retrier.Run(ctx, fn)
 	}
 	s.tx.BeginImplicit()
 	o := &f.offer
-	hasFixedSnapshot := s.tx.Statements > 0 && (s.tx.HasStableSnapshot() || s.tx.Isolation == "repeatable read")
-	o.isOpen = !hasFixedSnapshot && !s.tx.HasSavepoints
-	o.output, o.portal, o.locks, o.target, o.skip = s.client.Mark(), p, 0, 0, 0
-	if s.tx.Catalog != nil && s.tx.HasBlock() {
-		o.locks = s.tx.Catalog.Locker().Len()
-	}
+	hasStatements, hasKV := s.tx.Statements > 0, s.tx.KV != nil
+	o.isOpen = !(hasStatements && s.tx.FixesSnapshot()) && !s.tx.HasSavepoints
+	o.output, o.portal, o.target, o.skip = s.client.Mark(), p, 0, 0
 	s.control.MarkForWithdrawal(&o.mark)
 	err := s.retrier.Run(ctx, fn)
 	o.isOpen = false
@@ -128,57 +130,48 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 		return client.Error(err)
 	}
 	s.client.Rewind(o.output)
-	s.control.Withdraw(&o.mark)
+	s.control.Withdraw(&o.mark, hasKV)
+	s.tx.KeepsTime = s.tx.KeepsTime || hasStatements
 	return forward.ErrForward
 }
 
-// hasOtherLocks reports whether earlier messages have locked relations that a delegate would not lock again.
-func (f *Forwarder) hasOtherLocks() bool {
-	p, left := f.offer.portal, f.offer.locks
-	if left == 0 || f.s.tx.Catalog == nil {
-		return left > 0
-	}
-	for id, mode := range f.s.tx.Catalog.Locker().Attempted() {
-		isRepeated := p != nil && p.Prepared.Cached != nil && p.Prepared.Cached.Locks(catalog.ID(id), mode)
-		if left > 0 && mode != 0 && !isRepeated {
-			return true
-		}
-		left--
-	}
-	return false
-}
-
-// route implements portal.Set.Route.
+// route implements portal.Set.Route, and transaction.Transaction.OnTie if c is nil.
 func (f *Forwarder) route(c *planning.Cached, values []types.Datum) error {
 	s, o := f.s, &f.offer
 	if o.isOpen && !s.tx.Settled && o.target == 0 {
-		o.target = f.choose(c, values)
-		o.isHarmless = c != nil && c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
+		if node := f.choose(c, values); node != 0 && f.canMove() {
+			o.target = node
+			o.isHarmless = c != nil && c.Plan.ReadOnly && !c.Plan.Volatile && !c.Plan.CallsRoutines && !s.tx.InRoutine()
+		}
 	}
 	if o.isOpen && o.target != 0 && f.canMove() {
 		return forward.ErrForward
 	}
-	s.tx.Settled = true
+	s.tx.Settled = s.tx.Settled || c != nil
 	return nil
 }
 
-// choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one. c is nil
-// for a schema change. Outside a block that may be a long job, which should not depend on a second node.
+// choose returns the node that should run a transaction whose first plan with tables is c, or 0 for this one. If c is
+// nil, the choice cannot wait for a plan.
 func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID {
 	s := f.s
-	if !s.kept.Settings.Current.Forwards || !f.mayGain(c) {
+	if !s.kept.Settings.Current.Forwards || (c != nil && !f.mayGain(c)) {
 		return 0
 	}
 	node, _ := locate(f.pool.Cluster, c, values)
 	if node == 0 || node == s.server.config.Node || !f.pool.Accepts(node) {
 		return 0
 	}
+	balance := &f.unplanned
 	if c != nil {
-		f.tally = tally{balance: &c.Balance}
+		balance = &c.Balance
+	}
+	if f.tally.balance == nil {
+		f.tally.balance = balance
 		s.activity.CountSavings(s.server.config.Node, node)
-		if !c.Balance.FavorsForwarding() {
-			return 0
-		}
+	}
+	if !balance.FavorsForwarding() {
+		return 0
 	}
 	if s.activity.Now()-s.types.StatementTime > maxWithdrawnTime.Microseconds() {
 		return 0
@@ -186,7 +179,8 @@ func (f *Forwarder) choose(c *planning.Cached, values []types.Datum) kvpb.NodeID
 	return node
 }
 
-// locate is forward.Locate for the arguments of portal.Set.Route.
+// locate is forward.Locate for the arguments of route. Without a plan it chooses the node of the catalog, which in a
+// small cluster has all leases.
 func locate(cluster forward.Cluster, c *planning.Cached, values []types.Datum) (kvpb.NodeID, []byte) {
 	if c == nil {
 		return cluster.Leaseholder(keys.DescriptorPrefix), keys.DescriptorPrefix
@@ -196,9 +190,6 @@ func locate(cluster forward.Cluster, c *planning.Cached, values []types.Datum) (
 
 // mayGain reports whether a transaction that begins with c can be faster on the node of c's data.
 func (f *Forwarder) mayGain(c *planning.Cached) bool {
-	if c == nil {
-		return f.s.tx.HasBlock()
-	}
 	p := c.Plan
 	needsOneRequest := p.ReadOnly && f.s.tx.AutoCommits() && (c.ReadsOnce || c.ScansOnce)
 	return !needsOneRequest && !p.ReadsHistory && p.Root != nil && p.Root.Estimated().Cost <= maxForwardedCost
@@ -215,10 +206,10 @@ func (f *Forwarder) NoteReady() {
 	}
 }
 
-// settleTally ends the tally of a transaction. Each of its requests costs one round trip if it is forwarded.
+// settleTally ends the tally of a transaction. Each request and each call costs one round trip if it is forwarded.
 func (f *Forwarder) settleTally(saved int64) {
 	if t := f.tally; t.balance != nil {
-		t.balance.Add(saved - t.requests)
+		t.balance.Add(saved, t.requests)
 	}
 	f.tally = tally{}
 }
@@ -227,11 +218,10 @@ func (f *Forwarder) settleTally(saved int64) {
 // TestRetainedStateIsClassified fails for a new kind of state.
 func (f *Forwarder) canMove() bool {
 	s, o, kept := f.s, &f.offer, &f.s.kept
-	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() || f.hasOtherLocks() {
+	if !s.tx.CanMove() || s.isStranded() || s.gate.HasBudget() || s.audit.HasRecorded() {
 		return false
 	}
-	isListening := kept.Notifications.Listener != nil || kept.Notifications.Mark() != listen.Mark{}
-	if isListening || kept.Advisory.HoldsAny() || kept.Scope.TemporarySchema != "" {
+	if !kept.Notifications.CanLend() || !kept.Advisory.CanLend() {
 		return false
 	}
 	if p := o.portal; p != nil && kept.Statements.Named(p.Prepared.Name) != p.Prepared {
@@ -243,6 +233,10 @@ func (f *Forwarder) canMove() bool {
 
 // Stay makes the session run the message here that has returned forward.ErrForward, when it is repeated.
 func (f *Forwarder) Stay() { f.s.resumption = resumption{isSet: true, skip: f.offer.skip} }
+
+// Text returns the query string for which Session.Query has returned forward.ErrForward. It must replace the one from
+// the client, because its first statements may have changed the settings under which that is read.
+func (f *Forwarder) Text() string { return f.offer.text }
 
 // IsActive reports whether the client's messages belong to a delegate. f may be nil.
 func (f *Forwarder) IsActive() bool { return f != nil && f.active != nil }
@@ -321,9 +315,16 @@ func (f *Forwarder) begin(frame *forward.Frame, bind []byte) (err error) {
 	frame.Changes = []forward.State{s.exportState(&l.shared, true)}
 	frame.Begin = &forward.Begin{
 		Isolation: s.tx.Isolation, NamedLevel: s.tx.NamedLevel, ReadOnly: s.tx.ReadOnly, Pipelined: s.tx.Pipelined,
-		Bind: bind, Skip: int64(f.offer.skip),
+		Bind: bind, Skip: int64(f.offer.skip), KeepsTime: s.tx.KeepsTime, TemporarySchema: s.kept.Scope.TemporarySchema,
 	}
-	return nil
+	s.kept.Notifications.Lend(frame.Begin)
+	if s.tx.Catalog != nil {
+		for u := range s.tx.Catalog.Locker().Uses() {
+			held := forward.TableLock{ID: int64(u.ID), Mode: uint64(u.Mode)}
+			frame.Begin.TableLocks = append(frame.Begin.TableLocks, held)
+		}
+	}
+	return s.kept.Advisory.Lend(f.turn.ctx, frame.Begin)
 }
 
 func (f *Forwarder) describeSession() (*forward.Open, error) {
@@ -368,8 +369,8 @@ func (f *Forwarder) Receive() (frame *forward.Frame, isLast bool, err error) {
 	return frame, isLast, nil
 }
 
-// next returns the next frame that is not a Request, or nil if the link is broken. Meanwhile it serves the delegate's
-// calls, and passes on cancel requests and the session's termination.
+// next returns the next frame that is not Locked or a Request, or nil if the link is broken. Meanwhile it serves the
+// delegate's calls, and passes on cancel requests and the session's termination.
 func (f *Forwarder) next() *forward.Frame {
 	s, t, l := f.s, &f.turn, f.active
 	for {
@@ -387,14 +388,25 @@ func (f *Forwarder) next() *forward.Frame {
 				continue
 			}
 		}
-		if frame != nil && frame.Kind != forward.Refused && !t.isAccepted {
-			t.isAccepted = true
-			f.pool.Forwarded.Add(1)
-			s.control.Follow(s.tx.State)
-		}
-		if frame == nil || frame.Kind != forward.Request {
+		if frame == nil || frame.Kind == forward.Refused {
 			return frame
 		}
+		if s.tx.KV != nil { // The delegate has its table locks now.
+			s.tx.DiscardKV()
+		}
+		if frame.Kind == forward.Locked {
+			continue
+		}
+		if !t.isAccepted {
+			t.isAccepted = true
+			f.pool.Forwarded.Add(1)
+			s.kept.Advisory.LeaveToDelegate()
+			s.control.Follow(s.tx.State)
+		}
+		if frame.Kind != forward.Request {
+			return frame
+		}
+		f.tally.requests++
 		result := &forward.Result{}
 		result.SetError(f.serve(frame.Call, result))
 		_ = l.Send(&forward.Frame{Kind: forward.Response, Result: result}) // An error closes Frames.
@@ -487,12 +499,8 @@ func (f *Forwarder) end(e *forward.End) {
 }
 
 func (f *Forwarder) deactivate() {
-	s := f.s
 	f.active = nil
-	s.delegateNode.Store(0)
-	if s.kept.Scope.TemporarySchema != "" { // Other nodes do not wait for this one to see such a change.
-		s.server.awaitSchema(context.Background())
-	}
+	f.s.delegateNode.Store(0)
 }
 
 func (f *Forwarder) discard() {
@@ -521,6 +529,9 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 		return nil
 	}
 	f.pool.Lost.Add(1)
+	if s.kept.Scope.TemporarySchema != "" { // The last forward.Horizon may be missing.
+		s.server.awaitSchema(context.Background())
+	}
 	o.MayCommit = o.MayCommit && !hasNotRun
 	s.kept.Advisory.LoseDelegate(o.MayCommit)
 	s.kept.Notifications.AfterCommit(false)

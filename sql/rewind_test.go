@@ -24,7 +24,7 @@ var classifiedFields = map[string]string{
 		types.ClientEncoding types.Version`,
 	"does not change": `server client request secret memory forwarding env guard utility copier host
 		tx.Cluster tx.Request tx.Types tx.Notices tx.Activity tx.Advisory tx.Settings tx.Scope tx.Dialect tx.Limits
-		tx.Gateway
+		tx.Gateway tx.OnTie
 		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
 	"is a cache or a measurement": "observer activity account caches parameters views types.NotBefore tx.HighestXID",
 	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope tx.Nesting
@@ -84,9 +84,8 @@ func TestRetainedStateIsClassified(t *testing.T) {
 // nodeFields lists the state of a node, by the reason why a session cannot find it older on its gateway or its delegate
 // than it has seen it on the other.
 var nodeFields = map[string]string{
-	"is in forward.Horizon": "Manager.statistics Cluster.xids Cluster.Clock",
-	"is current on all nodes when a commit returns, or by Forwarder.deactivate": `Manager.current Server.budgets
-		Server.plans Server.features`,
+	"is in forward.Horizon":                         "Manager.current Manager.statistics Cluster.xids Cluster.Clock",
+	"is current on all nodes when a commit returns": "Server.budgets Server.plans Server.features",
 	"is stored, or collected from all nodes": `Server.scans Server.queue Server.statistics Server.planHistory
 		Server.contention Server.ended Server.sessions Cluster.outcomes Manager.locks`,
 	"is an estimate that may lag": "Server.changes",

@@ -18,12 +18,13 @@ import (
 
 // Query handles a Query message of the simple protocol. Consecutive statements outside a transaction block form one
 // implicit transaction.
-func (s *Session) Query(text string) error {
+func (s *Session) Query(text string) (err error) {
 	s.timeoutStart, s.resumption.output = time.Time{}, s.client.Mark()
 	defer func() { s.resumption = resumption{} }()
-	text, err := s.standardText(text)
-	if err != nil {
-		return s.refuse(err)
+	if !s.resumption.isSet { // Otherwise it is the result of Forwarder.Text.
+		if text, err = s.standardText(text); err != nil {
+			return s.refuse(err)
+		}
 	}
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
@@ -108,7 +109,7 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 		}
 		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1)
 		if err == forward.ErrForward {
-			s.forwarder.offer.skip = begin
+			s.forwarder.offer.text, s.forwarder.offer.skip = text, begin
 		}
 		if err != nil {
 			return 0, err

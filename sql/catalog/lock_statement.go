@@ -114,6 +114,15 @@ func (x *Transaction) LockStatementViews(ctx context.Context, views []*View, use
 	return !x.NamesMayHaveChanged(mark), nil
 }
 
+// Relock takes a weak lock that the same session holds on another node. It fails with *kvpb.LockNotAvailableError
+// instead of waiting, because the other party may be waiting for that session.
+func (x *Transaction) Relock(ctx context.Context, u TableUse) error {
+	wait, timeout := x.locks.Wait()
+	x.locks.SetWait(kvpb.WaitError, timeout)
+	defer x.locks.SetWait(wait, timeout)
+	return x.lockForStatement(ctx, u)
+}
+
 // lockForStatement locks a table in one of the weak modes that queries and DML use. A statement that writes or locks
 // rows must work on their newest versions. It therefore gets a retryable error if TRUNCATE or a table rewrite has
 // replaced the table's primary index since the transaction's snapshot. At SERIALIZABLE, the transaction tries to

@@ -38,6 +38,11 @@ func (af *AdvisoryLocks) qualifiedLock(l types.AdvisoryLock) catalog.AdvisoryLoc
 }
 
 func (af *AdvisoryLocks) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
+	if af.Tx.InRoutine() { // Forwarding the routine later would release the lock and acquire it again.
+		if err := af.Tx.BeforeTie(); err != nil {
+			return false, err
+		}
+	}
 	lock := af.qualifiedLock(request)
 	o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: af.Settings.Current.LockTimeout}
 	o.Companions = af.Tx.KV.AsCompanion()

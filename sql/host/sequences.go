@@ -58,6 +58,9 @@ func (sf *Sequences) next(ctx context.Context, q *catalog.Sequence, call types.C
 		return 0, err
 	}
 	if sf.Tx.FirstDraw.IsEmpty() {
+		if err := sf.Tx.BeforeTie(); err != nil {
+			return 0, err
+		}
 		sf.Tx.FirstDraw = sf.Clock.Now()
 	}
 	return sf.Sequences.Next(ctx, q, call, sf.Tx.KV.NewestSeen())

@@ -143,6 +143,9 @@ func init() {
 		Context:     "superuser", Kind: "bool", Hidden: true,
 		apply: func(v *Values, value string) { v.AdmissionControl = value == "on" },
 	})
+	forwards := user("forward_transactions", "on", "bool")
+	forwards.Description = "Lets the node that has a transaction's data run it, which saves round trips."
+	sorted = append(sorted, forwards)
 	for _, p := range []*Parameter{
 		{
 			Name: AllowPrepare, Default: "off", Kind: "bool",
@@ -150,9 +153,6 @@ func init() {
 		}, {
 			Name: AllowRanges, Default: "off", Kind: "bool",
 			Description: "Lets a role that is not a superuser split and place the ranges of its tables.",
-		}, {
-			Name: "forward_transactions", Default: "on", Kind: "bool",
-			Description: "Lets the node that has a transaction's data run it, which saves round trips.",
 		}, {
 			Name: "max_reservation_time", Default: "10s", Kind: "integer", Unit: "ms", minimum: "0",
 			maximum:     "2147483647",

@@ -80,6 +80,11 @@ func (u *Runner) Run(
 	ctx context.Context, p *statement.Prepared, parameters []types.Datum, out *execution.Output,
 ) (client.CommandTag, error) {
 	u.Planner.ReportMisplacedHints(&p.Source)
+	if u.Tx.HasBlock() && preparesForData(p.Statement.AST) {
+		if err := u.Tx.BeforeTie(); err != nil {
+			return client.CommandTag{}, err
+		}
+	}
 	wasSettled := u.Tx.Settled
 	u.Tx.Settled = wasSettled || !mayBeForwarded(p.Statement.AST)
 	tag, err := u.runSessionStatement(ctx, p, parameters, out)
@@ -90,9 +95,12 @@ func (u *Runner) Run(
 		return tag, err
 	}
 	u.Tx.Settled = wasSettled
-	if err := u.Portals.BeforeRun(nil, nil); err != nil {
-		return tag, err
+	if u.Tx.HasBlock() { // Otherwise it may be a long job, which should not depend on a second node.
+		if err := u.Tx.BeforeTie(); err != nil {
+			return tag, err
+		}
 	}
+	u.Tx.Settled = true
 	// The text is not cut, because padding could then hide the rest.
 	describe := func() string { return p.Syntax.RedactWith(postgres.Redactor{Text: p.Statement.Text}) }
 	var name string
@@ -113,7 +121,21 @@ func mayBeForwarded(n parser.Node) bool {
 	switch n := n.(type) {
 	case *parser.Transaction:
 		return n.Kind == parser.Begin
+	case *parser.DeclareCursor:
+		return !n.Hold
 	case *parser.Set, *parser.Show, *parser.Execute, *parser.CallProcedure, *parser.Do:
+		return true
+	}
+	return false
+}
+
+// preparesForData reports whether a statement after which no other node can take over is likely to precede others that
+// use tables.
+func preparesForData(n parser.Node) bool {
+	switch n := n.(type) {
+	case *parser.Transaction:
+		return n.Kind == parser.Savepoint
+	case *parser.SetConstraints, *parser.LockTable:
 		return true
 	}
 	return false

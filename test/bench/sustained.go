@@ -45,7 +45,9 @@ type sustainedResults struct {
 
 // sustainedRun is the part of one server.
 type sustainedRun struct {
-	Run         Run
+	// Version, Date and Machine are as in Run.
+	Version, Date, Machine string
+
 	LoadSeconds float64
 	Points      []sustainedPoint
 }
@@ -110,11 +112,13 @@ func (m *measurement) sustainOn(ctx context.Context, name string, size sustained
 	if err != nil {
 		return nil, err
 	}
-	result, o := &sustainedRun{Run: run}, &owner{log: m.log}
+	result := &sustainedRun{Version: "PostgreSQL " + run.Postgres, Date: run.Date, Machine: run.Machine}
+	o := &owner{log: m.log}
 	defer o.end()
 	return result, o.attempt(func() {
 		var s *server
 		if name == "Cairn" {
+			result.Version = run.Cairn
 			s = startCairn(o, 1, fmt.Sprintf("--cache=%dMiB", size.CacheMiB))
 		} else {
 			s = startPostgres(o, 1, fmt.Sprintf("shared_buffers=%dMB", size.CacheMiB),

@@ -56,9 +56,8 @@ func (r *sustainedResults) page() string {
 			fmt.Fprintf(&b, "\n%s has not been measured yet.\n", name)
 			continue
 		}
-		fmt.Fprintf(&b, "\n%s was loaded in %.0f s. It was measured on %s on %s,\nwith a load average of %.1f at the "+
-			"start. A durable write of 8 KiB took %d µs.\n", name, s.LoadSeconds, s.Run.Date, s.Run.Machine, s.Run.Load,
-			s.Run.Sync)
+		fmt.Fprintf(&b, "\n%s was loaded and indexed in %.0f s.\nIt was measured on %s on %s.\n",
+			s.Version, s.LoadSeconds, s.Date, s.Machine)
 	}
 	return b.String()
 }

@@ -147,9 +147,9 @@ func TestSessionSurvivesItsDelegate(t *testing.T) {
 
 func TestDelegateHasTheStateOfItsSession(t *testing.T) {
 	withForwarding(t, func(t *testing.T, c forwardingCluster) {
-		for _, state := range sessionStates[:6] { // The others keep the session at its gateway.
+		for _, state := range sessionStates {
 			s := connectTo(t, c.Cluster, 1)
-			s.rows("BEGIN; " + state.create + "; COMMIT")
+			s.rows("SET forward_transactions = off; BEGIN; " + state.create + "; COMMIT; RESET forward_transactions")
 			expect(t, state.create, c.forward(s, "UPDATE t SET v = 1 WHERE k = 1; "+state.show), state.want)
 		}
 		s := connectTo(t, c.Cluster, 1)
@@ -534,26 +534,136 @@ func TestForwardingKeepsEarlierLocks(t *testing.T) {
 			CREATE TABLE p (k int) PARTITION BY LIST (k); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1)`)
 		s := c.begin(1)
 		s.rows("ROLLBACK")
-		isForwarded := func(parsed, run string) string {
-			s.rows("BEGIN")
-			defer s.rows("ROLLBACK")
-			before, _ := c.gateway.Node().Forwarded()
-			s.send(&pgproto3.Parse{Query: parsed}, &pgproto3.Sync{})
-			result := s.send(running("", run)...)
-			after, _ := c.gateway.Node().Forwarded()
-			return fmt.Sprint(after > before, " ", result[len(result)-1:])
-		}
 		for _, text := range []string{
 			update, "TABLE w", "UPDATE w SET v = 1", "SELECT FROM t JOIN u USING (k) FOR SHARE OF u", "DELETE FROM u",
 			"INSERT INTO child VALUES (1)", "INSERT INTO p VALUES (1)", "UPDATE p SET k = 1", "TABLE p",
 		} {
-			expect(t, text, isForwarded(text, text), "true T")
-			expect(t, text+" after Parse", isForwarded("SELECT FROM p, u", text), "false T")
+			const locks = `SELECT relation, array_agg(mode ORDER BY mode) FILTER (WHERE mode <> 'AccessShareLock')
+				FROM pg_locks WHERE relation >= 16384 GROUP BY 1 ORDER BY 1`
+			var held [2]string
+			for i, s := range []placementSession{connectTo(t, c.Cluster, 0), s} {
+				s.rows("BEGIN")
+				s.send(&pgproto3.Parse{Query: text}, &pgproto3.Sync{})
+				before, _ := c.gateway.Node().Forwarded()
+				s.rows("UPDATE t SET v = v + 1 WHERE k IN (SELECT k + 1 FROM t WHERE k < 20)")
+				after, _ := c.gateway.Node().Forwarded()
+				expect(t, text+": forwarded", fmt.Sprint(after-before), fmt.Sprint(i))
+				held[i] = c.observer.rows(locks)
+				s.rows("ROLLBACK")
+			}
+			expect(t, text, held[1], held[0])
 		}
 		s.rows("BEGIN")
 		s.send(&pgproto3.Parse{Query: "TABLE u"}, &pgproto3.Sync{})
 		s.rows(update)
 		expect(t, "LOCK", c.observer.outcome("BEGIN; LOCK u NOWAIT"), "55P03 E")
+	})
+}
+
+// A schema change begins at each moment from Parse until the delegate has the statement, and must not overtake it.
+func TestSchemaChangeWaitsForParsedStatement(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s, changer := c.begin(1), connectTo(t, c.Cluster, 0)
+		s.rows("ROLLBACK")
+		slow := network.Quality{Latency: 50 * time.Millisecond}
+		for i := range 20 {
+			s.rows("BEGIN")
+			text := fmt.Sprintf("UPDATE t AS t%d SET v = 1 WHERE k = 1 RETURNING *", i)
+			s.send(&pgproto3.Parse{Query: text}, &pgproto3.Sync{})
+			c.Network.SetQuality(c.gateway.Name, c.holder.Name, slow)
+			changed := changer.start(fmt.Sprintf("ALTER TABLE t ADD c%d int", i))
+			time.Sleep(time.Duration(i) * 10 * time.Millisecond)
+			if got := s.send(running("", text)[1:]...); strings.Contains(got, "0A000") || !strings.HasSuffix(got, "T") {
+				t.Errorf("after %d0 ms: %s", i, got)
+			}
+			expect(t, "COMMIT", s.outcome("COMMIT"), "COMMIT I")
+			expect(t, "ALTER", changed(), "<nil> I")
+			setRoundTrip(c.Cluster, 10*time.Millisecond)
+		}
+		// The delegate needs the lock that its own gateway has taken for Parse.
+		s.rows("BEGIN")
+		s.send(&pgproto3.Parse{Query: "TABLE t"}, &pgproto3.Sync{})
+		before, _ := c.gateway.Node().Forwarded()
+		expect(t, "TRUNCATE", s.outcome("TRUNCATE t; COMMIT"), "COMMIT I")
+		after, _ := c.gateway.Node().Forwarded()
+		expect(t, "the forwarded transactions", fmt.Sprint(after-before), "1")
+	})
+}
+
+// A query string is read under the settings that the session had when it arrived.
+func TestForwardedStringIsReadOnce(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := connectTo(t, c.Cluster, 1)
+		for _, setting := range []string{"standard_conforming_strings = off", "client_encoding = latin1"} {
+			text := "BEGIN; SET LOCAL " + setting + `; UPDATE t SET v = length('é\n') WHERE k = 1; COMMIT`
+			c.forward(s, text)
+			expect(t, setting, s.rows("SELECT v FROM t WHERE k = 1"), "3")
+		}
+	})
+}
+
+// Whatever a block has done before it uses a table, a routine takes no more round trips than its client.
+func TestForwardingAfterOtherWork(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		for _, first := range []string{
+			"BEGIN", "BEGIN; SAVEPOINT a", "BEGIN; SET CONSTRAINTS ALL DEFERRED", "BEGIN; LOCK t IN ROW SHARE MODE",
+			"BEGIN; SELECT nextval('s')", "BEGIN; SELECT txid_current()", "BEGIN; SELECT pg_advisory_xact_lock(1)",
+			"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "BEGIN; DECLARE c CURSOR FOR TABLE t",
+			"BEGIN; DO 'BEGIN PERFORM pg_advisory_xact_lock(1); END'",
+		} {
+			s.rows("ROLLBACK")
+			s.rows(first)
+			began := time.Now()
+			s.rows(dependentUpdates)
+			if took := time.Since(began); took >= 20*time.Millisecond {
+				t.Errorf("after %s, the routine takes %s", first, took)
+			}
+		}
+	})
+}
+
+const dependentUpdates = "DO 'BEGIN FOR i IN 2..11 LOOP UPDATE t SET v = v + 1 WHERE k = i; END LOOP; END'"
+
+// Other nodes do not wait for the changes of temporary tables.
+func TestTemporaryTablesAreCurrentOnBothNodes(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := connectTo(t, c.Cluster, 1)
+		s.rows("CREATE TEMP TABLE own (k int PRIMARY KEY)")
+		for i := range 10 {
+			s.rows(fmt.Sprintf("ALTER TABLE own ADD c%d int DEFAULT 7", i))
+			text := fmt.Sprintf("INSERT INTO own VALUES (2); TRUNCATE own; INSERT INTO own VALUES (1) RETURNING c%d", i)
+			expect(t, "at the delegate", c.forward(s, text), "7")
+			expect(t, "at the gateway", s.rows("SELECT count(*) FROM own WHERE k = 2"), "0")
+		}
+	})
+}
+
+// The first statement at the delegate meets a conflict, and its retry must not undo what has run at the gateway.
+func TestRetryKeepsTheGatewaysWork(t *testing.T) {
+	const first = "SELECT set_config('app.now', now()::text, true), pg_advisory_xact_lock(1)"
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		c.observer.rows(`CREATE FUNCTION copy() RETURNS void LANGUAGE plpgsql AS $$ DECLARE n int; BEGIN
+			SELECT v INTO n FROM t WHERE k = 2; PERFORM nextval('s'), pg_advisory_xact_lock(2), pg_sleep(1);
+			UPDATE t SET v = n + 1 WHERE k = 2;
+			ASSERT current_setting('app.now') = now()::text AND EXISTS (SELECT FROM pg_locks WHERE objid = 1); END $$`)
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		inBlock := slices.Concat(running("", "BEGIN"), running("", first))
+		for i, before := range [][]pgproto3.FrontendMessage{inBlock, running("", first)} {
+			before = slices.DeleteFunc(before, func(m pgproto3.FrontendMessage) bool {
+				_, isSync := m.(*pgproto3.Sync)
+				return isSync
+			})
+			changed := c.observer.start("SELECT pg_sleep(0.5); UPDATE t SET v = v + 1 WHERE k = 2")
+			got := s.send(append(before, running("", "SELECT copy()")...)...)
+			if strings.Count(got, "SELECT 1") != 2 {
+				t.Errorf("case %d: %s", i, got)
+			}
+			expect(t, "the other writer", changed(), "<nil> I")
+			s.rows("COMMIT")
+			expect(t, "the attempts", s.rows("SELECT lastval()"), fmt.Sprint(2*i+2))
+		}
 	})
 }
 
@@ -657,9 +767,7 @@ func (c forwardingCluster) forwardedOf(s placementSession, requests ...string) i
 func TestForwardingStopsWhereItCostsRoundTrips(t *testing.T) {
 	const update, read = "UPDATE t SET v = v + 1 WHERE k = 1", "SELECT v FROM t WHERE k = 1"
 	buffered := []string{"BEGIN", update, read, read, "COMMIT"}
-	dependent := []string{
-		"BEGIN", update, "DO 'BEGIN FOR i IN 2..11 LOOP UPDATE t SET v = v + 1 WHERE k = i; END LOOP; END'", "COMMIT",
-	}
+	dependent := []string{"BEGIN", update, dependentUpdates, "COMMIT"}
 	withForwarding(t, func(t *testing.T, c forwardingCluster) {
 		s := c.begin(1)
 		s.rows("ROLLBACK")
@@ -667,7 +775,8 @@ func TestForwardingStopsWhereItCostsRoundTrips(t *testing.T) {
 			requests    []string
 			least, most int64
 		}{
-			{buffered, 1, 10}, {dependent, 95, 100}, {slices.Concat(buffered, dependent), 200, 200}, {buffered, 1, 30},
+			{buffered, 1, 10}, {dependent, 95, 100}, {slices.Concat(slices.Repeat(buffered, 9), dependent), 1000, 1000},
+			{slices.Repeat(buffered, 6), 1, 550}, {buffered, 0, 0},
 		} {
 			if n := c.forwardedOf(s, step.requests...); n < step.least || n > step.most {
 				t.Errorf("%q: %d transactions were forwarded, want %d to %d", step.requests, n, step.least, step.most)

@@ -218,14 +218,7 @@ func (l *Locker) Uses() iter.Seq[Use] {
 	}
 }
 
-// Len returns the number of relations in Attempted.
-func (l *Locker) Len() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return len(l.entries)
-}
-
-// Attempted returns the relations that the transaction has locked or tried to lock, with their WeakMode, oldest first.
+// Attempted returns the relations that the transaction has locked or tried to lock, with their WeakMode.
 func (l *Locker) Attempted() iter.Seq2[ID, Mode] {
 	return func(yield func(ID, Mode) bool) {
 		for _, e := range l.copyEntries() {

@@ -28,7 +28,17 @@ func (a *Locks) call(ctx context.Context, c *forward.Call) (txn.LockPromise, err
 	if err != nil {
 		return txn.LockPromise{}, err
 	}
-	return txn.LockPromise{Holders: r.Holders, Until: r.Until}, nil
+	return promiseOf(r), nil
+}
+
+func promiseOf(r *forward.Result) txn.LockPromise {
+	return txn.LockPromise{Holders: r.Holders, Until: r.Until}
+}
+
+func lockOf(c *forward.Call) catalog.AdvisoryLock {
+	return catalog.AdvisoryLock{
+		Database: catalog.ID(c.Database), Form: byte(c.Form), Number: c.Number, Shared: c.Shared,
+	}
 }
 
 func callFor(kind forward.CallKind, lock catalog.AdvisoryLock, forTransaction bool) *forward.Call {
@@ -59,6 +69,54 @@ func (a *Locks) unlockAtGateway(ctx context.Context, lock catalog.AdvisoryLock, 
 	}
 }
 
+// maxLent is the number of locks above which describing them for each transaction would cost too much.
+const maxLent = 100
+
+// CanLend reports whether Lend may be called.
+func (a *Locks) CanLend() bool { return len(a.held) <= maxLent }
+
+// Lend describes the locks for a delegate. It returns the errors of Confirm. If the delegate accepts the transaction,
+// LeaveToDelegate must follow.
+func (a *Locks) Lend(ctx context.Context, b *forward.Begin) error {
+	if !a.HoldsAny() {
+		return nil
+	}
+	for lock, count := range a.held {
+		for i, n := range []int64{count.session, count.transaction} {
+			if n > 0 {
+				c := callFor(forward.Lock, lock, i == 1)
+				c.Count = n
+				b.Advisory = append(b.Advisory, *c)
+			}
+		}
+	}
+	b.Promise = &forward.Result{}
+	return a.promise(ctx, hlc.Timestamp{}, b.Promise)
+}
+
+// LeaveToDelegate lets the delegate decide when to release the locks of the transaction.
+func (a *Locks) LeaveToDelegate() { a.recent = nil }
+
+// Borrow makes a delegate count the locks of Lend. It returns error 53200 if there is no memory.
+func (a *Locks) Borrow(ctx context.Context, b *forward.Begin) error {
+	if b.Promise == nil {
+		return nil
+	}
+	if err := a.Account.Resize(&a.bytes, int64(len(b.Advisory))*(lockBytes+acquisitionBytes)); err != nil {
+		return err
+	}
+	for i := range b.Advisory {
+		c := &b.Advisory[i]
+		if c.ForTransaction {
+			a.serial++
+			a.recent = append(a.recent, acquisition{lockOf(c), true, a.serial})
+		}
+		a.add(ctx, lockOf(c), c.ForTransaction, c.Count)
+	}
+	a.remote.Set(promiseOf(b.Promise))
+	return nil
+}
+
 // Forget makes a delegate forget the locks that the session goes on to hold at its gateway.
 func (a *Locks) Forget() {
 	a.mu.Lock()
@@ -72,9 +130,7 @@ func (a *Locks) Forget() {
 
 // Serve makes a delegate's call of the kind Lock, Unlock or ConfirmLocks. It returns the errors of Acquire.
 func (a *Locks) Serve(ctx context.Context, c *forward.Call, r *forward.Result) error {
-	lock := catalog.AdvisoryLock{
-		Database: catalog.ID(c.Database), Form: byte(c.Form), Number: c.Number, Shared: c.Shared,
-	}
+	lock := lockOf(c)
 	switch c.Kind {
 	case forward.Unlock:
 		a.add(ctx, lock, c.ForTransaction, -c.Count)
@@ -87,15 +143,21 @@ func (a *Locks) Serve(ctx context.Context, c *forward.Call, r *forward.Result) e
 		if _, err := a.Acquire(ctx, lock, c.ForTransaction, o); err != nil {
 			return err
 		}
-		a.recent = nil // The delegate decides when to release it.
+		a.LeaveToDelegate()
 		ctx = context.WithoutCancel(ctx)
 	}
-	promise, err := a.kvLocks.Promise(ctx, c.Until)
-	if txn.IsLockLost(err) {
-		err = a.explainLoss(err)
-	}
+	err := a.promise(ctx, c.Until, r)
 	if err != nil && c.Kind == forward.Lock {
 		a.add(ctx, lock, c.ForTransaction, -1)
+	}
+	return err
+}
+
+// promise stores a promise in r that lasts beyond a time.
+func (a *Locks) promise(ctx context.Context, until hlc.Timestamp, r *forward.Result) error {
+	promise, err := a.kvLocks.Promise(ctx, until)
+	if txn.IsLockLost(err) {
+		err = a.explainLoss(err)
 	}
 	r.Holders, r.Until, a.promised = promise.Holders, promise.Until, a.promised.Max(promise.Until)
 	return err
@@ -109,6 +171,7 @@ func (a *Locks) LoseDelegate(mayCommit bool) {
 	for mayCommit && a.HoldsAny() && clock.Now().LessEq(a.promised) {
 		time.Sleep(time.Duration(a.promised.WallTime-clock.Now().WallTime) + time.Millisecond)
 	}
+	a.LeaveToDelegate()
 	for lock, count := range a.held {
 		a.add(context.Background(), lock, true, -count.transaction)
 	}

@@ -64,12 +64,19 @@ func (rt *Retrier) Run(ctx context.Context, fn func() error) error {
 // RunFirst is Run for the first work of a transaction, which has nothing to replay. kind is attempt.FirstWork or
 // attempt.Login. If the transaction has done work after all, fn is called only once.
 func (rt *Retrier) RunFirst(ctx context.Context, kind attempt.Work, fn func() error) error {
+	if !rt.Control.Tx.HasWorked() {
+		return rt.RunFromHere(ctx, kind, fn)
+	}
+	defer rt.Control.Sequences.ReturnSpare(ctx)
+	return fn()
+}
+
+// RunFromHere is like RunFirst, but a restart keeps all that the transaction has done so far. None of that may have
+// used the KV transaction.
+func (rt *Retrier) RunFromHere(ctx context.Context, kind attempt.Work, fn func() error) error {
 	ctl := rt.Control
 	ctl.Tx.BeginImplicit()
 	defer ctl.Sequences.ReturnSpare(ctx)
-	if ctl.Tx.HasWorked() {
-		return fn()
-	}
 	ctl.mark(&rt.start, wholeTransaction|forRetry)
 	ctl.replay.forget(ctl.Account) // The mark includes the effects of the logged statements.
 	return rt.repeat(ctx, kind, &rt.start, fn)
@@ -252,6 +259,7 @@ func (rt *Retrier) restart(ctx context.Context, w *work, next attempt.Decision, 
 	if w.decider.Reserved || ctl.tookAdvisoryLock(w.from) {
 		ctl.Audit.EndTransaction(endedByRetry)
 		ctl.RollbackKV()
+		ctl.Advisory.ReleaseSince(w.from.advisory, false)
 	}
 	if err := backOff(ctx, next.MaxDelay); err != nil {
 		return err

@@ -91,17 +91,20 @@ func (ctl *Control) SetMark(m *Mark) { ctl.mark(m, 0) }
 func (ctl *Control) MarkForWithdrawal(m *Mark) { ctl.mark(m, wholeTransaction|forRetry) }
 
 // Withdraw undoes the statements since a mark as if they had not been sent, so that another node can run them.
-// transaction.Transaction.CanMove must hold.
-func (ctl *Control) Withdraw(m *Mark) {
-	began := ctl.Types.TransactionTime
+// transaction.Transaction.CanMove must hold, so the KV transaction has nothing but table locks. It is left as it is if
+// keepsKV is set, which requires that it had begun before the mark.
+func (ctl *Control) Withdraw(m *Mark, keepsKV bool) {
+	tx, began := ctl.Tx, ctl.Types.TransactionTime
 	ctl.Portals.ResetForRetry()
-	if ctl.Tx.KV != nil {
-		ctl.Tx.DiscardKV()
+	if tx.KV != nil && !keepsKV {
+		tx.DiscardKV()
 	}
+	kv, schema := tx.KV, tx.Catalog
+	tx.KV, tx.Catalog = nil, nil                     // The rewind would restart them.
 	_ = ctl.rewind(context.Background(), m, retried) // Only a return to a savepoint can fail.
-	ctl.replay.forget(ctl.Account)
+	tx.KV, tx.Catalog = kv, schema
 	ctl.Observer.Withdraw()
-	ctl.Types.TransactionTime, ctl.Tx.Retried = began, false
+	ctl.Types.TransactionTime, tx.Retried = began, false
 }
 
 // UndoSince rolls back to a savepoint. If it fails with an error of the KV layer, the transaction must be rolled back.

@@ -15,7 +15,8 @@ type FrameKind uint8
 
 // The values of FrameKind.
 const (
-	// Input has messages of the client. If the Frame has Begin, they are the first of a transaction.
+	// Input has messages of the client. If the Frame has Begin, they are the first of a transaction. A Query among them
+	// that has begun at the gateway is in UTF-8 with standard strings.
 	Input FrameKind = 0
 	// Output has whole messages for the client, which must be sent at once.
 	Output FrameKind = 1
@@ -34,6 +35,8 @@ const (
 	Terminate FrameKind = 8
 	// Close ends the session of a delegate that has no transaction. The link can then serve another session.
 	Close FrameKind = 9
+	// Locked says that the delegate has the table locks of Begin. Any other answer but Refused implies that.
+	Locked FrameKind = 10
 )
 
 // CallKind names something that only the gateway does for a session.
@@ -107,6 +110,23 @@ type Begin struct {
 	Bind []byte
 	// Skip is the number of statements of the first Query that have run at the gateway.
 	Skip int64
+	// KeepsTime is as in transaction.Extent.
+	KeepsTime bool
+	// TableLocks are those that earlier messages have taken. The gateway holds them until the delegate does.
+	TableLocks []TableLock
+	// The gateway goes on holding the rest. Advisory has a Call of the kind Lock, with its Count, for each advisory lock,
+	// and Promise answers them.
+	Advisory []Call
+	Promise  *Result
+	// Channels are those on which the session listens.
+	Channels        [][]byte
+	TemporarySchema string
+}
+
+// TableLock is a catalog.TableUse.
+type TableLock struct {
+	ID   int64
+	Mode uint64
 }
 
 // End reports how well a transaction has suited its delegate.
@@ -152,6 +172,8 @@ type Horizon struct {
 	TransactionNumber uint64
 	// Analyses is the result of catalog.Manager.ExportAnalyses.
 	Analyses []byte
+	// SchemaEpoch is set if the session has a temporary schema, for whose changes no node waits.
+	SchemaEpoch uint64
 }
 
 // Settings has three lists of changes, which follow each other. They lead to the values at the start of the
@@ -394,6 +416,20 @@ func (m *Begin) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 4, m.Pipelined)
 	b = wire.AppendBytes(b, 5, m.Bind)
 	b = wire.AppendInt(b, 6, m.Skip)
+	b = wire.AppendBool(b, 7, m.KeepsTime)
+	for i := range m.TableLocks {
+		b = wire.AppendMessage(b, 8, m.TableLocks[i].Append)
+	}
+	for i := range m.Advisory {
+		b = wire.AppendMessage(b, 9, m.Advisory[i].Append)
+	}
+	if m.Promise != nil {
+		b = wire.AppendMessage(b, 10, m.Promise.Append)
+	}
+	for _, v := range m.Channels {
+		b = wire.AppendBytes(b, 11, v)
+	}
+	b = wire.AppendString(b, 12, m.TemporarySchema)
 	return b
 }
 
@@ -414,6 +450,42 @@ func (m *Begin) Unmarshal(b []byte) error {
 			m.Bind = d.Bytes()
 		case 6:
 			m.Skip = d.Int()
+		case 7:
+			m.KeepsTime = d.Bool()
+		case 8:
+			m.TableLocks = append(m.TableLocks, TableLock{})
+			d.Check(m.TableLocks[len(m.TableLocks)-1].Unmarshal(d.Bytes()))
+		case 9:
+			m.Advisory = append(m.Advisory, Call{})
+			d.Check(m.Advisory[len(m.Advisory)-1].Unmarshal(d.Bytes()))
+		case 10:
+			m.Promise = new(Result)
+			d.Check(m.Promise.Unmarshal(d.Bytes()))
+		case 11:
+			m.Channels = append(m.Channels, d.Bytes())
+		case 12:
+			m.TemporarySchema = string(d.Bytes())
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *TableLock) Append(b []byte) []byte {
+	b = wire.AppendInt(b, 1, m.ID)
+	b = wire.AppendUint(b, 2, m.Mode)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *TableLock) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.ID = d.Int()
+		case 2:
+			m.Mode = d.Uint()
 		}
 	}
 	return d.Err()
@@ -511,6 +583,7 @@ func (m *Horizon) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 1, m.Time)
 	b = wire.AppendUint(b, 2, m.TransactionNumber)
 	b = wire.AppendBytes(b, 3, m.Analyses)
+	b = wire.AppendUint(b, 4, m.SchemaEpoch)
 	return b
 }
 
@@ -525,6 +598,8 @@ func (m *Horizon) Unmarshal(b []byte) error {
 			m.TransactionNumber = d.Uint()
 		case 3:
 			m.Analyses = d.Bytes()
+		case 4:
+			m.SchemaEpoch = d.Uint()
 		}
 	}
 	return d.Err()

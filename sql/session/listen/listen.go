@@ -253,6 +253,30 @@ func (n *Channels) AfterCommit(committed bool) {
 	}
 }
 
+// maxLent is the number of channels above which listing them for each transaction would cost too much.
+const maxLent = 100
+
+// CanLend reports whether Lend may be called.
+func (n *Channels) CanLend() bool { return len(n.channels) <= maxLent && n.Mark() == Mark{} }
+
+// Lend lists the channels for a delegate. The session here goes on listening.
+func (n *Channels) Lend(b *forward.Begin) {
+	for _, name := range n.ListeningChannels() {
+		b.Channels = append(b.Channels, []byte(name))
+	}
+}
+
+// Borrow tells a delegate the channels of Lend. It returns error 53200 if there is no memory.
+func (n *Channels) Borrow(b *forward.Begin) error {
+	for _, name := range b.Channels {
+		if err := n.change(parser.Listen{Kind: "listen", Channel: string(name)}); err != nil {
+			return err
+		}
+	}
+	n.applyChanges()
+	return nil
+}
+
 // Serve makes a delegate's call of the kind Listen or Listened. It returns the errors of BeforeCommit, and 53200.
 func (n *Channels) Serve(ctx context.Context, c *forward.Call) error {
 	if c.Kind == forward.Listened {

@@ -2,17 +2,22 @@ package planning
 
 import "sync/atomic"
 
-// maxBalance limits a Balance in both directions, and so the round trips that are wasted after a workload has changed.
-const maxBalance = 32
+// A Balance stays within maxBalance of 0, which limits the round trips that are wasted after a workload has changed. It
+// is set to fullBalance by a transaction that needs forwarding, so that cheap ones with the same plan do not prevent it.
+const maxBalance, fullBalance = 32, 1024
 
 // Balance is the sum of the round trips that forwarding has saved, or would have saved, the recent transactions that
 // began with one plan. It is safe for concurrent use, but may then lose an update.
 type Balance struct{ sum atomic.Int64 }
 
-// Add records the result of a transaction.
-func (b *Balance) Add(saved int64) {
+// Add records a transaction for which forwarding saves some round trips and costs others.
+func (b *Balance) Add(saved, cost int64) {
 	old := b.sum.Load()
-	if sum := min(max(old+saved, -maxBalance), maxBalance); sum != old {
+	sum := min(max(old+saved-cost, -maxBalance), max(old, maxBalance))
+	if saved > 2*cost {
+		sum = fullBalance
+	}
+	if sum != old {
 		b.sum.Store(sum)
 	}
 }

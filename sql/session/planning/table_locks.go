@@ -168,16 +168,6 @@ func (c *Cached) Lock(ctx context.Context, x *catalog.Transaction) (bool, error)
 	return c.lockAll(ctx, x, c.Uses)
 }
 
-// Locks reports whether each execution of the plan locks a relation in at least the given weak mode.
-func (c *Cached) Locks(id catalog.ID, mode lock.Mode) bool {
-	if mode == lock.AccessShare {
-		return slices.ContainsFunc(c.Tables, func(t *catalog.Table) bool { return t.ID == id }) ||
-			slices.ContainsFunc(c.views, func(v *catalog.View) bool { return v.ID == id })
-	}
-	covers := func(u catalog.TableUse) bool { return u.ID == id && u.Mode >= mode }
-	return slices.ContainsFunc(c.Uses, covers) || slices.ContainsFunc(c.viewUses, covers)
-}
-
 func (r *lockedRelations) lockAll(ctx context.Context, x *catalog.Transaction, uses []catalog.TableUse) (bool, error) {
 	if current, err := x.LockStatementViews(ctx, r.views, r.viewUses); !current {
 		return false, err

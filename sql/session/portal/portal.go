@@ -143,8 +143,7 @@ type Set struct {
 	RunUtility func(context.Context, *statement.Prepared, []types.Datum, *execution.Output) (client.CommandTag, error)
 	// CanRestart reports whether a restart of the transaction would undo everything that it has done.
 	CanRestart func() bool
-	// Route is called before a plan with tables runs, and with nil before a schema change. The statement fails with its
-	// error. It may be nil.
+	// Route is called before a plan with tables runs. The statement fails with its error. It may be nil.
 	Route func(_ *planning.Cached, values []types.Datum) error
 
 	// mayDefer is the method value mayDeferChecks, which would otherwise be allocated for each statement. outputBegin

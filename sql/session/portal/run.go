@@ -46,13 +46,16 @@ func (ps *Set) Start(ctx context.Context, p *Portal) error {
 	return ps.runExecutable(ctx, p)
 }
 
-// BeforeRun must be called before a plan of the client or of a routine starts, and with nil before a schema change. It
-// returns the error of Route.
+// BeforeRun must be called before a plan of the client or of a routine starts. It returns the error of Route.
 func (ps *Set) BeforeRun(c *planning.Cached, values []types.Datum) error {
-	if ps.Route == nil || (c != nil && len(c.Tables) == 0) {
-		return nil
+	switch {
+	case ps.Route == nil:
+	case len(c.Tables) > 0:
+		return ps.Route(c, values)
+	case ps.Tx.HasBlock() && ps.Tx.FixesSnapshot():
+		return ps.Tx.BeforeTie()
 	}
-	return ps.Route(c, values)
+	return nil
 }
 
 // runExecutable starts p.executable as a statement of the transaction.

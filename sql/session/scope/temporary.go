@@ -34,8 +34,15 @@ func (tmp *Temporary) Begin(schema string, job int64) {
 		tmp.Jobs.Hold(job)
 		tmp.jobs = append(tmp.jobs, job)
 	}
-	tmp.Scope.TemporarySchema = schema
-	tmp.Scope.ApplyNames()
+	tmp.Use(schema)
+}
+
+// Use sets the name of the temporary schema. A delegate calls it for one that its gateway has.
+func (tmp *Temporary) Use(schema string) {
+	if tmp.Scope.TemporarySchema != schema {
+		tmp.Scope.TemporarySchema = schema
+		tmp.Scope.ApplyNames()
+	}
 }
 
 // End releases the jobs that drop the session's temporary relations.
@@ -52,8 +59,8 @@ func (tmp *Temporary) End() {
 // Forget forgets the temporary schema without dropping it.
 func (tmp *Temporary) Forget() {
 	if tmp.Scope.TemporarySchema != "" {
-		tmp.Scope.TemporarySchema, tmp.jobs, tmp.OnCommit = "", nil, false
-		tmp.Scope.ApplyNames()
+		tmp.jobs, tmp.OnCommit = nil, false
+		tmp.Use("")
 	}
 }
 

@@ -34,20 +34,20 @@ func (ss *Set) noteChange(name string) {
 // dialect, and the unnamed one unless withUnnamed is set.
 func (ss *Set) Export(shared *Shared, withUnnamed bool) (out []forward.Statement) {
 	if p := ss.byName[""]; withUnnamed && p != shared.unnamed {
-		out, shared.unnamed = append(out, definitionOf("", p)), p
+		out, shared.unnamed = append(out, ss.definitionOf("", p)), p
 	}
 	if shared.changes == ss.changes {
 		return out
 	}
 	for name := range shared.named {
 		if ss.byName[name] == nil {
-			out = append(out, definitionOf(name, nil))
+			out = append(out, ss.definitionOf(name, nil))
 			shared.set(name, nil)
 		}
 	}
 	for name, p := range ss.byName {
 		if name != "" && shared.named[name] != p {
-			out = append(out, definitionOf(name, p))
+			out = append(out, ss.definitionOf(name, p))
 			shared.set(name, p)
 		}
 	}
@@ -91,7 +91,7 @@ func (ss *Set) Import(shared *Shared, in []forward.Statement) error {
 	return nil
 }
 
-func definitionOf(name string, p *Prepared) forward.Statement {
+func (ss *Set) definitionOf(name string, p *Prepared) forward.Statement {
 	switch {
 	case p == nil || p.Syntax.Other != nil:
 		return forward.Statement{Name: name, Removed: true}
@@ -112,7 +112,7 @@ func definitionOf(name string, p *Prepared) forward.Statement {
 		}
 	}
 	for l, value := range p.firstLiterals {
-		if t, ok := types.ByOID(l.Type); ok && !value.Null {
+		if t, err := ss.typeOf(l.Type); err == nil && !value.Null { // The type may have been dropped.
 			d.Literals = append(d.Literals, forward.Literal{
 				Text: l.Text, Type: int64(l.Type), Typmod: l.Typmod, Value: rowenc.AppendValue(nil, t, value),
 			})
@@ -160,7 +160,7 @@ func (ss *Set) wake(p *Prepared) (err error) {
 			Name: c.Name, Type: describedType(c), Table: catalog.ID(c.Table), Attribute: int(c.Attribute),
 		}
 	}
-	p.firstLiterals, err = literalsOf(d.Literals)
+	p.firstLiterals, err = ss.literalsOf(d.Literals)
 	p.Created, p.Described, p.foreign, p.dormant = d.Created, p.Statement.AST != nil, true, nil
 	return err
 }
@@ -171,15 +171,21 @@ func (ss *Set) resolve(list []forward.Column) (_ []*types.T, err error) {
 	}
 	out := make([]*types.T, len(list))
 	for i, c := range list {
-		t, isBuiltIn := types.ByOID(types.OID(c.Type))
-		if !isBuiltIn && c.Type != 0 {
-			if t, err = ss.ResolveType(types.OID(c.Type)); err != nil {
-				return nil, err
-			}
+		if c.Type == 0 {
+			continue
 		}
-		out[i] = t
+		if out[i], err = ss.typeOf(types.OID(c.Type)); err != nil {
+			return nil, err
+		}
 	}
 	return out, nil
+}
+
+func (ss *Set) typeOf(oid types.OID) (*types.T, error) {
+	if t, isBuiltIn := types.ByOID(oid); isBuiltIn {
+		return t, nil
+	}
+	return ss.ResolveType(oid)
 }
 
 // parsePrepare sets the syntax tree of a statement from the PREPARE in its query string.
@@ -213,13 +219,16 @@ func describedType(c forward.Column) *types.T {
 	return &described
 }
 
-func literalsOf(list []forward.Literal) (map[plan.Literal]types.Datum, error) {
+func (ss *Set) literalsOf(list []forward.Literal) (map[plan.Literal]types.Datum, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
 	literals := map[plan.Literal]types.Datum{}
 	for _, l := range list {
-		t, _ := types.ByOID(types.OID(l.Type))
+		t, err := ss.typeOf(types.OID(l.Type))
+		if err != nil {
+			return nil, err
+		}
 		value, err := rowenc.DecodeValue(l.Value, t)
 		if err != nil {
 			return nil, err

@@ -53,6 +53,9 @@ func (tx *Transaction) ShownTransactionID(ctx context.Context, assign bool) (uin
 	if tx.xid == 0 && !assign {
 		return 0, nil
 	}
+	if err := tx.BeforeTie(); err != nil {
+		return 0, err
+	}
 	if err := tx.skipOwnIDs(ctx); err != nil {
 		return 0, err
 	}

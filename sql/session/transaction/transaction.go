@@ -71,6 +71,8 @@ type Transaction struct {
 	Limits   catalog.Limits
 	// Gateway is the client's node in a delegate, and otherwise 0.
 	Gateway kvpb.NodeID
+	// OnTie implements BeforeTie. It may be nil.
+	OnTie func() error
 
 	State State
 	// KV and Catalog are nil until Open is called. They are either both nil or both set.
@@ -117,6 +119,8 @@ type Extent struct {
 	Unused bool
 	// Settled is set once the transaction has used a table or run a command that ties it to this node.
 	Settled bool
+	// KeepsTime is set if statements that no retry repeats have run on another node, and may have shown now().
+	KeepsTime bool
 }
 
 // Retries holds what one attempt of a transaction tells the next. It is zero at the start of each transaction.
@@ -271,7 +275,8 @@ func (tx *Transaction) publishLocks() {
 	tx.Advisory.Protect(tx.KV)
 }
 
-// DiscardKV rolls back the open KV transaction and releases its locks. The SQL transaction continues.
+// DiscardKV rolls back the open KV transaction and releases its locks. The SQL transaction continues, and
+// keeps its advisory locks.
 func (tx *Transaction) DiscardKV() {
 	ctx := context.Background()
 	// The KV transaction is rolled back first, because it may hold locks on keys that the catalog must clean up.
@@ -282,7 +287,6 @@ func (tx *Transaction) DiscardKV() {
 	tx.KV, tx.Catalog = nil, nil
 	tx.Scope.Attach(nil)
 	tx.Activity.SetTransaction(nil)
-	tx.Advisory.ReleaseSince(0, false)
 }
 
 // End forgets a transaction whose KV transaction, if it had one, has committed or rolled back.
@@ -332,6 +336,20 @@ func (tx *Transaction) CanMove() bool {
 	return tx.KV == nil || tx.KV.IsUnused()
 }
 
+// BeforeTie must be called before a statement does anything but use a table that keeps the transaction from moving. It
+// returns forward.ErrForward if the statements that may follow would be better off on another node.
+func (tx *Transaction) BeforeTie() error {
+	if tx.OnTie == nil || tx.Settled || tx.AutoCommits() {
+		return nil
+	}
+	return tx.OnTie()
+}
+
+// FixesSnapshot reports whether the first statement of the transaction determines its snapshot for good.
+func (tx *Transaction) FixesSnapshot() bool {
+	return tx.HasStableSnapshot() || tx.Isolation == "repeatable read"
+}
+
 // IdleState returns the state that pg_stat_activity shows between statements.
 func (tx *Transaction) IdleState() activity.IdleState {
 	switch tx.State {
@@ -360,7 +378,11 @@ func (tx *Transaction) Restart(state State, modes Modes) {
 // RenewTimes sets now() and statement_timestamp() to the present, for a retry.
 func (tx *Transaction) RenewTimes() {
 	now := tx.Activity.Now()
-	tx.Types.TransactionTime, tx.Types.StatementTime = now, now
+	tx.Types.StatementTime = now
+	if tx.KeepsTime {
+		return
+	}
+	tx.Types.TransactionTime = now
 	if tx.AsOf.IsEmpty() {
 		tx.Types.ExpiryTime = now
 	}

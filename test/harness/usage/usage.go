@@ -3,7 +3,9 @@ package usage
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -121,12 +123,14 @@ func Memory(pid int) (int64, error) {
 	total := int64(0)
 	for _, p := range all {
 		rollup, err := os.ReadFile(fmt.Sprintf("/proc/%d/smaps_rollup", p.pid))
-		if err != nil {
-			return 0, err
-		}
 		_, rest, _ := bytes.Cut(rollup, []byte("\nPss:"))
 		fields := bytes.Fields(rest)
-		if len(fields) == 0 {
+		switch {
+		case p.pid != pid && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ESRCH)):
+			continue // The child has exited.
+		case err != nil:
+			return 0, err
+		case len(fields) == 0:
 			return 0, fmt.Errorf("process %d: no proportional set size", p.pid)
 		}
 		kilobytes, err := strconv.ParseInt(string(fields[0]), 10, 64)
