@@ -130,7 +130,7 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 		return client.Error(err)
 	}
 	s.client.Rewind(o.output)
-	s.control.Withdraw(&o.mark, hasKV)
+	s.control.Withdraw(&o.mark, hasKV && !faultinject.Broken(faultinject.TableLocksAreHandedOver))
 	s.tx.KeepsTime = s.tx.KeepsTime || hasStatements
 	return forward.ErrForward
 }

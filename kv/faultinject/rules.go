@@ -318,6 +318,9 @@ const (
 	// LocksOutlastLostCommits requires a gateway to keep its advisory locks until a lost delegate can no longer commit.
 	// If it is broken, it releases them at once.
 	LocksOutlastLostCommits
+	// TableLocksAreHandedOver requires a gateway to keep the table locks of Parse until its delegate has them. If it is
+	// broken, it releases them first.
+	TableLocksAreHandedOver
 	// StatePrecedesOutput requires a gateway to know the changes of a session before its client does. If it is broken,
 	// it learns of them only at the end of the forwarding.
 	StatePrecedesOutput
@@ -442,6 +445,7 @@ var names = [count]string{
 	OnlyReadsRunAgain:            "a gateway repeats only reads",
 	LostBlocksStayFailed:         "the block of a lost delegate stays failed",
 	LocksOutlastLostCommits:      "advisory locks outlast a lost delegate's commit",
+	TableLocksAreHandedOver:      "a gateway hands its table locks over",
 	StatePrecedesOutput:          "a gateway learns of a session's changes before its client",
 }
 

@@ -229,6 +229,7 @@ var directedTests = map[faultinject.Rule]func(*testing.T){
 	faultinject.OnlyReadsRunAgain:       TestLostResponses,
 	faultinject.LostBlocksStayFailed:    TestLostPipeline,
 	faultinject.LocksOutlastLostCommits: TestLocksOutlastLostCommit,
+	faultinject.TableLocksAreHandedOver: TestSchemaChangeWaitsForParsedStatement,
 	faultinject.StatePrecedesOutput:     TestSessionSurvivesItsDelegate,
 }
 
