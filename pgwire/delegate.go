@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/forward"
@@ -24,8 +25,8 @@ type delegate struct {
 	// c and session are nil between sessions. The link's goroutine may read session.
 	c       *connection
 	session atomic.Pointer[sql.Delegate]
-	// stopWatching ends the watch over the session's gateway.
-	stopWatching func() bool
+	// stopWatching ends the watches over the other nodes of the link.
+	stopWatching []func() bool
 	// isBusy is set while the session has been taken over. isCanceled is set if the last input has been canceled.
 	isBusy, isCanceled atomic.Bool
 
@@ -170,9 +171,8 @@ func (d *delegate) begin(f *forward.Frame) error {
 	}
 	if f.Open != nil {
 		d.closeSession()
-		responsive := s.layer.WhileResponsive(f.Open.Gateway)
-		if responsive.Err() != nil { // Unlike a broken link, a refusal lets the gateway run the statement itself.
-			return errGatewayLost
+		if err := d.watch(f.Open.Gateway, f.Open.Relay); err != nil {
+			return err
 		}
 		c := &connection{server: s, conn: d, reader: newReader(d), logger: s.config.Logger, delegate: d}
 		session, err := s.layer.OpenDelegate(f.Open, c, d.call)
@@ -181,7 +181,7 @@ func (d *delegate) begin(f *forward.Frame) error {
 		}
 		c.session, c.writer.sink, c.writer.encoding = session, d, session.Encoding
 		c.reader.memory, c.writer.memory = session.Memory(), session.Memory()
-		d.c, d.stopWatching = c, context.AfterFunc(responsive, d.link.Break)
+		d.c = c
 		d.session.Store(session)
 		if d.isCanceled.Load() {
 			session.CancelInput()
@@ -197,6 +197,22 @@ func (d *delegate) begin(f *forward.Frame) error {
 	changes := <-d.changes
 	d.owesLocked, d.lockedTimer = true, time.AfterFunc(lockedDelay, d.sendLocked)
 	d.changes <- changes
+	return nil
+}
+
+// watch breaks the link once one of its nodes is unresponsive, because the gateway's Close may not arrive then. It
+// ignores node 0.
+func (d *delegate) watch(nodes ...kvpb.NodeID) error {
+	for _, node := range nodes {
+		if node == 0 {
+			continue
+		}
+		responsive := d.server.layer.WhileResponsive(node)
+		if responsive.Err() != nil { // Unlike a broken link, a refusal lets the gateway run the statement itself.
+			return errGatewayLost
+		}
+		d.stopWatching = append(d.stopWatching, context.AfterFunc(responsive, d.link.Break))
+	}
 	return nil
 }
 
@@ -368,8 +384,11 @@ func (d *delegate) call(ctx context.Context, c *forward.Call) (*forward.Result, 
 }
 
 func (d *delegate) closeSession() {
+	for _, stop := range d.stopWatching {
+		stop()
+	}
+	d.stopWatching = nil
 	if s := d.session.Swap(nil); s != nil {
-		d.stopWatching()
 		_ = d.c.recovering(s.Close)
 		d.c = nil
 	}

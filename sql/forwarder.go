@@ -303,6 +303,7 @@ func (f *Forwarder) begin(frame *forward.Frame, bind []byte) (err error) {
 		if l.PooledLink, err = f.pool.Take(f.turn.ctx, node); err != nil {
 			return err
 		}
+		frame.Open.Relay = l.Relay
 		if f.links == nil {
 			f.links = map[kvpb.NodeID]*delegateLink{}
 		}

@@ -44,12 +44,18 @@ func (f forwarding) IsFit(id kvpb.NodeID) bool {
 	return known && stays(s) && s.Condition == kvpb.Healthy && s.Binary == version.This && !f.node.stopping.contains(id)
 }
 
-func (f forwarding) Dial(ctx context.Context, id kvpb.NodeID) (net.Conn, error) {
+func (f forwarding) Dial(ctx context.Context, id kvpb.NodeID) (_ net.Conn, relay kvpb.NodeID, _ error) {
 	address, known := f.node.directory.Address(id)
 	if !known || f.node.killed.Load() {
-		return nil, fmt.Errorf("node %d cannot be reached", id)
+		return nil, 0, fmt.Errorf("node %d cannot be reached", id)
 	}
-	return f.node.dialer.DialStream(ctx, address)
+	conn, through, err := f.node.dialer.DialStream(ctx, address)
+	for _, s := range f.node.directory.Nodes() {
+		if through != "" && s.RPCAddress == through {
+			relay = s.ID
+		}
+	}
+	return conn, relay, err
 }
 
 func (f forwarding) WhileResponsive(id kvpb.NodeID) context.Context {

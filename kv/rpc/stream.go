@@ -24,16 +24,17 @@ func (s *Server) serveStream(ctx context.Context, conn *acceptedConn) error {
 	return net.ErrClosed
 }
 
-// DialStream opens a connection that carries a protocol of the caller. It is closed when the node becomes unresponsive.
-// The error is a *ConnectError.
-func (d *Dialer) DialStream(ctx context.Context, address string) (net.Conn, error) {
+// DialStream opens a connection that carries a protocol of the caller. It is closed when the node becomes unresponsive,
+// or the relay does. That is the address of the node through which it passes, or "". The error is a *ConnectError.
+func (d *Dialer) DialStream(ctx context.Context, address string) (_ net.Conn, relay string, _ error) {
 	to, err := d.responsiveRoute(address)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	return d.dialAccepted(ctx, to, func(ctx context.Context, conn net.Conn) error {
+	conn, err := d.dialAccepted(ctx, to, func(ctx context.Context, conn net.Conn) error {
 		return handshake(ctx, conn, []byte{streamMark})
 	})
+	return conn, to.relay, err
 }
 
 // WhileResponsive returns a context that ends when the connections to a node are closed because it does not answer.

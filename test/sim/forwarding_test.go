@@ -107,14 +107,9 @@ var sessionStates = []struct{ create, show, want string }{
 
 func TestSessionSurvivesItsDelegate(t *testing.T) {
 	for name, lose := range map[string]func(forwardingCluster){
-		"kill":  func(c forwardingCluster) { c.holder.Kill() },
-		"drain": func(c forwardingCluster) { c.holder.Terminate() },
-		"partition": func(c forwardingCluster) {
-			for _, m := range c.Machines()[1:] {
-				c.Network.Cut(c.holder.Name, m.Name)
-				c.Network.Cut(m.Name, c.holder.Name)
-			}
-		},
+		"kill":      func(c forwardingCluster) { c.holder.Kill() },
+		"drain":     func(c forwardingCluster) { c.holder.Terminate() },
+		"partition": func(c forwardingCluster) { c.separate(c.holder, c.Machines()[1:]...) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withForwarding(t, func(t *testing.T, c forwardingCluster) {
@@ -749,6 +744,35 @@ func TestUnresponsiveGatewayIsRefused(t *testing.T) {
 			expect(t, "a write", s.outcome("UPDATE t SET v = v + 1 WHERE k = 1"), "UPDATE 1 I")
 		}
 	})
+}
+
+// The link bypasses a broken one through the third node, which falls silent. Gateway and delegate remain responsive.
+func TestDelegateEndsWithItsRelay(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		relay, s := c.Machines()[2], connectTo(t, c.Cluster, 1)
+		c.separate(c.gateway, c.holder)
+		c.Await("transactions are forwarded through the relay", func(context.Context) bool {
+			before, _ := c.gateway.Node().Forwarded()
+			s.outcome("UPDATE t SET v = 0 WHERE k = 1")
+			after, _ := c.gateway.Node().Forwarded()
+			return after > before
+		})
+		c.forward(s, "BEGIN; UPDATE t SET v = 1 WHERE k = 1")
+		c.Network.HealAll()
+		time.Sleep(20 * time.Second) // Only new connections return to the direct link.
+		c.separate(relay, c.gateway, c.holder)
+		rival := connectTo(t, c.Cluster, 0)
+		expect(t, "the rival", rival.outcome("SET lock_timeout = '5s'; UPDATE t SET v = 2 WHERE k = 1"), "UPDATE 1 I")
+		expect(t, "the next statement", s.outcome("SELECT 1"), "40001 E")
+	})
+}
+
+// separate cuts the links between a machine and some others.
+func (c forwardingCluster) separate(m *cluster.Machine, others ...*cluster.Machine) {
+	for _, other := range others {
+		c.Network.Cut(m.Name, other.Name)
+		c.Network.Cut(other.Name, m.Name)
+	}
 }
 
 // forwardedOf runs a transaction 100 times, and returns how often it has been forwarded.

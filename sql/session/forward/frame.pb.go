@@ -98,6 +98,8 @@ type Open struct {
 	Claimant string
 	// AuditsAll is set if the gateway's audit log has all kinds of records.
 	AuditsAll bool
+	// Relay is the node through which the link passes, or 0.
+	Relay kvpb.NodeID
 }
 
 // Begin describes a transaction that has not used any data yet.
@@ -378,6 +380,7 @@ func (m *Open) Append(b []byte) []byte {
 	}
 	b = wire.AppendString(b, 7, m.Claimant)
 	b = wire.AppendBool(b, 8, m.AuditsAll)
+	b = wire.AppendInt(b, 9, int64(m.Relay))
 	return b
 }
 
@@ -403,6 +406,8 @@ func (m *Open) Unmarshal(b []byte) error {
 			m.Claimant = string(d.Bytes())
 		case 8:
 			m.AuditsAll = d.Bool()
+		case 9:
+			m.Relay = kvpb.NodeID(d.Int())
 		}
 	}
 	return d.Err()

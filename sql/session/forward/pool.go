@@ -21,8 +21,9 @@ type Cluster interface {
 	DoubtLeaseholder(key []byte)
 	// IsFit reports whether a node is healthy, is not draining and runs this version.
 	IsFit(kvpb.NodeID) bool
-	// Dial opens a connection for a Link. It is closed when the node stops answering.
-	Dial(context.Context, kvpb.NodeID) (net.Conn, error)
+	// Dial opens a connection for a Link. It is closed when the node stops answering, or the relay does. That is the
+	// node through which it bypasses a broken network link, or 0.
+	Dial(context.Context, kvpb.NodeID) (_ net.Conn, relay kvpb.NodeID, _ error)
 	// WhileResponsive returns a context that ends when a node stops answering.
 	WhileResponsive(kvpb.NodeID) context.Context
 }
@@ -51,7 +52,8 @@ type Pool struct {
 // PooledLink is the gateway's end of a Link. Its user must hold a claim while it has a transaction at the delegate.
 type PooledLink struct {
 	*Link
-	Node kvpb.NodeID
+	// Relay is as in Cluster.Dial.
+	Node, Relay kvpb.NodeID
 
 	pool *Pool
 	mu   sync.Mutex // guards the fields below
@@ -94,11 +96,11 @@ func (p *Pool) Take(ctx context.Context, node kvpb.NodeID) (*PooledLink, error) 
 			return l, nil
 		}
 	}
-	conn, err := p.Cluster.Dial(ctx, node)
+	conn, relay, err := p.Cluster.Dial(ctx, node)
 	if err != nil {
 		return nil, err
 	}
-	l := &PooledLink{Node: node, pool: p, claimed: true, cancelRequest: func() {}}
+	l := &PooledLink{Node: node, Relay: relay, pool: p, claimed: true, cancelRequest: func() {}}
 	l.mu.Lock()
 	l.Link, l.expiry = NewLink(conn, p.Clock, l.intercept), time.AfterFunc(idleTime, l.expire)
 	l.mu.Unlock()
