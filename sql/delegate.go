@@ -112,7 +112,8 @@ func (d *Delegate) borrow(b *forward.Begin) error {
 		}
 	}
 	for _, l := range b.TableLocks {
-		if err := d.tx.Catalog.Relock(ctx, catalog.TableUse{ID: catalog.ID(l.ID), Mode: lock.Mode(l.Mode)}); err != nil {
+		use := catalog.TableUse{ID: catalog.ID(l.ID), Mode: lock.Mode(l.Mode)}
+		if err := d.tx.Catalog.Relock(ctx, use); err != nil {
 			return err
 		}
 	}

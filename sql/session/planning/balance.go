@@ -2,8 +2,8 @@ package planning
 
 import "sync/atomic"
 
-// A Balance stays within maxBalance of 0, which limits the round trips that are wasted after a workload has changed. It
-// is set to fullBalance by a transaction that needs forwarding, so that cheap ones with the same plan do not prevent it.
+// A Balance normally stays within maxBalance of 0, which limits the round trips that are wasted after a workload has
+// changed. A transaction that needs forwarding sets it to fullBalance, so that cheap ones cannot prevent that.
 const maxBalance, fullBalance = 32, 1024
 
 // Balance is the sum of the round trips that forwarding has saved, or would have saved, the recent transactions that
