@@ -52,7 +52,7 @@ type delegate struct {
 }
 
 // lockedDelay is how long a delegate waits for a response that saves it the frame Locked. It must send one of them,
-// because it may come to wait for the gateway's locks.
+// because it may come to wait for a schema change that waits for the gateway.
 const lockedDelay = 10 * time.Millisecond
 
 type asking uint8

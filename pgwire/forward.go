@@ -45,7 +45,7 @@ func (c *connection) query(text string) (isForwarded bool, _ error) {
 	if !errors.Is(err, forward.ErrForward) {
 		return false, err
 	}
-	text = c.forwarder.Text()
+	text = c.forwarder.TakeText()
 	if c.beginForwarding('Q', append([]byte(text), 0), nil) {
 		return true, nil
 	}

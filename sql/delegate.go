@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"math/rand/v2"
+	"sync/atomic"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/version"
@@ -30,6 +31,8 @@ type Delegate struct {
 	// hasPlanned is set once the transaction has begun to run a plan. misplaced is as in forward.End.
 	hasPlanned bool
 	misplaced  []byte
+	// sharesLocks is set while the gateway may still hold table locks for the session.
+	sharesLocks atomic.Bool
 }
 
 // OpenDelegate opens a session that the caller must close. The gateway has checked the login. It fails if the two nodes
@@ -49,6 +52,12 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 	kept.Notifications.Gateway, kept.Temporary.Gateway, d.audit.Gateway = gateway, gateway, gateway
 	kept.Temporary.Holder = jobs.Holder{Claimant: o.Claimant, Node: o.Gateway}
 	kept.Portals.Route, d.tx.OnTie = d.checkPlace, func() error { return d.checkPlace(nil, nil) }
+	d.tx.OnStrongLock = func(ctx context.Context) (err error) { // It would conflict with those of the gateway.
+		if d.sharesLocks.Swap(false) {
+			_, err = gateway(ctx, &forward.Call{Kind: forward.UnlockTables})
+		}
+		return err
+	}
 	ctx, cancel := context.WithTimeout(d.activity.Ctx, connectTimeout)
 	defer cancel()
 	err := s.read(ctx, kept.Scope.Names(), func(x *catalog.Transaction) error {
@@ -106,6 +115,7 @@ func (d *Delegate) Begin(b *forward.Begin, changes []forward.State) error {
 // borrow gives the session the locks and the channels that it has at its gateway.
 func (d *Delegate) borrow(b *forward.Begin) error {
 	ctx := d.activity.Ctx
+	d.sharesLocks.Store(len(b.TableLocks) > 0)
 	if len(b.TableLocks) > 0 {
 		if err := d.tx.OpenSchema(ctx); err != nil {
 			return err
@@ -282,12 +292,17 @@ func (s *Session) resolveType(oid types.OID) (*types.T, error) {
 	var t *types.T
 	ctx, cancel := context.WithTimeout(s.activity.Ctx, connectTimeout)
 	defer cancel()
-	err := s.server.read(ctx, s.kept.Scope.Names(), func(x *catalog.Transaction) (err error) {
+	resolve := func(x *catalog.Transaction) (err error) {
 		var ok bool
 		if t, ok, err = x.TypeByOID(ctx, oid); err == nil && !ok {
 			return pgerror.Newf(pgerror.UndefinedObject, "type with OID %d does not exist", oid)
 		}
 		return err
-	})
+	}
+	if s.tx.RanDDL && s.tx.Catalog != nil { // It may have created the type.
+		err := resolve(s.tx.Catalog)
+		return t, err
+	}
+	err := s.server.read(ctx, s.kept.Scope.Names(), resolve)
 	return t, err
 }

@@ -234,9 +234,12 @@ func (f *Forwarder) canMove() bool {
 // Stay makes the session run the message here that has returned forward.ErrForward, when it is repeated.
 func (f *Forwarder) Stay() { f.s.resumption = resumption{isSet: true, skip: f.offer.skip} }
 
-// Text returns the query string for which Session.Query has returned forward.ErrForward. It must replace the one from
-// the client, because its first statements may have changed the settings under which that is read.
-func (f *Forwarder) Text() string { return f.offer.text }
+// TakeText returns, once, the query string for which Session.Query has returned forward.ErrForward. It must replace the
+// client's, because its first statements may have changed the settings under which that is read.
+func (f *Forwarder) TakeText() (text string) {
+	text, f.offer.text = f.offer.text, ""
+	return text
+}
 
 // IsActive reports whether the client's messages belong to a delegate. f may be nil.
 func (f *Forwarder) IsActive() bool { return f != nil && f.active != nil }
@@ -444,6 +447,7 @@ func (f *Forwarder) serve(c *forward.Call, r *forward.Result) error {
 		kept.Temporary.Begin(c.Name, c.Number)
 	case forward.EndTemporary:
 		kept.Temporary.End()
+	case forward.UnlockTables: // Any frame has that effect.
 	case forward.Audit:
 		err = f.s.audit.Serve(c)
 	default:

@@ -24,7 +24,7 @@ var classifiedFields = map[string]string{
 		types.ClientEncoding types.Version`,
 	"does not change": `server client request secret memory forwarding env guard utility copier host
 		tx.Cluster tx.Request tx.Types tx.Notices tx.Activity tx.Advisory tx.Settings tx.Scope tx.Dialect tx.Limits
-		tx.Gateway tx.OnTie
+		tx.Gateway tx.OnTie tx.OnStrongLock
 		types.Clock types.session types.Abandoned types.Budget types.Meter types.Warn types.Irreversible`,
 	"is a cache or a measurement": "observer activity account caches parameters views types.NotBefore tx.HighestXID",
 	"belongs to a running statement or call": `timeoutStart gate notices planner routines ddl kept.Scope tx.Nesting

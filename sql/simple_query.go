@@ -21,7 +21,7 @@ import (
 func (s *Session) Query(text string) (err error) {
 	s.timeoutStart, s.resumption.output = time.Time{}, s.client.Mark()
 	defer func() { s.resumption = resumption{} }()
-	if !s.resumption.isSet { // Otherwise it is the result of Forwarder.Text.
+	if !s.resumption.isSet { // Otherwise it is the result of Forwarder.TakeText.
 		if text, err = s.standardText(text); err != nil {
 			return s.refuse(err)
 		}

@@ -575,13 +575,27 @@ func TestSchemaChangeWaitsForParsedStatement(t *testing.T) {
 			expect(t, "ALTER", changed(), "<nil> I")
 			setRoundTrip(c.Cluster, 10*time.Millisecond)
 		}
-		// The delegate needs the lock that its own gateway has taken for Parse.
-		s.rows("BEGIN")
-		s.send(&pgproto3.Parse{Query: "TABLE t"}, &pgproto3.Sync{})
-		before, _ := c.gateway.Node().Forwarded()
-		expect(t, "TRUNCATE", s.outcome("TRUNCATE t; COMMIT"), "COMMIT I")
-		after, _ := c.gateway.Node().Forwarded()
-		expect(t, "the forwarded transactions", fmt.Sprint(after-before), "1")
+		for _, text := range []string{"LOCK t NOWAIT", "SET LOCAL lock_timeout = 1; TRUNCATE t", "LOCK t NOWAIT"} {
+			s := c.begin(1)
+			s.rows("ROLLBACK")
+			s.rows("BEGIN")
+			s.send(&pgproto3.Parse{Query: "TABLE t"}, &pgproto3.Sync{}) // The delegate must not conflict with its lock.
+			before, _ := c.gateway.Node().Forwarded()
+			expect(t, text, s.outcome(text+"; ROLLBACK"), "ROLLBACK I")
+			after, _ := c.gateway.Node().Forwarded()
+			expect(t, "the forwarded transactions", fmt.Sprint(after-before), "1")
+		}
+	})
+}
+
+// A literal keeps the value that it had when its statement was prepared.
+func TestLiteralsOfPreparedStatementsTravel(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		s := c.begin(1)
+		s.rows("CREATE TYPE moment AS (at timestamptz); SET timezone = 'Asia/Tokyo'")
+		s.rows("PREPARE p AS SELECT '(2020-01-02)'::moment")
+		s.rows("SET timezone = 'UTC'; COMMIT")
+		expect(t, "the literal", s.rows("EXECUTE p"), `("2020-01-01 15:00:00+00")`)
 	})
 }
 

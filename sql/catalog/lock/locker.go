@@ -20,6 +20,9 @@ import (
 // The methods that wait follow SetWait. They fail with *kvpb.LockNotAvailableError (55P03) if they may not wait any
 // longer, with 40P01 in a deadlock, and with 40001 if the failure of a node has held them up for too long.
 type Locker struct {
+	// BeforeStrong, unless it is nil, is called before each request for a strong lock, which fails with its error.
+	BeforeStrong func(context.Context) error
+
 	manager *Manager
 	txn     *txn.Txn
 
@@ -258,6 +261,11 @@ func IsNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNotAva
 func (l *Locker) lockKeys(ctx context.Context, r Request, locks ...txn.NameLock) error {
 	if !r.Mode.IsWeak() {
 		l.lapseNow(r.ID) // A later lapse would also release the new locks.
+		if l.BeforeStrong != nil {
+			if err := l.BeforeStrong(ctx); err != nil {
+				return err
+			}
+		}
 	}
 	l.update(r.ID, func(e *entry) { l.wanted, e.hasKeys = r, true })
 	// A strong request that is past "strong" waits for the relation's users, and blocks later requests meanwhile. It

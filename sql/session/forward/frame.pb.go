@@ -57,6 +57,8 @@ const (
 	EndTemporary   CallKind = 6
 	// Audit writes a record of the kind Name, whose attributes are the JSON array Attributes.
 	Audit CallKind = 7
+	// UnlockTables returns once the gateway has released the table locks of Begin.
+	UnlockTables CallKind = 8
 )
 
 // Frame is one message on a Link.

@@ -71,8 +71,9 @@ type Transaction struct {
 	Limits   catalog.Limits
 	// Gateway is the client's node in a delegate, and otherwise 0.
 	Gateway kvpb.NodeID
-	// OnTie implements BeforeTie. It may be nil.
-	OnTie func() error
+	// OnTie implements BeforeTie, and OnStrongLock is lock.Locker.BeforeStrong. Both may be nil.
+	OnTie        func() error
+	OnStrongLock func(context.Context) error
 
 	State State
 	// KV and Catalog are nil until Open is called. They are either both nil or both set.
@@ -266,6 +267,7 @@ func (tx *Transaction) beginCatalog() {
 	tx.Scope.Attach(tx.Catalog)
 	tx.Catalog.SetLimits(tx.Limits)
 	tx.Catalog.SetReader(tx)
+	tx.Catalog.Locker().BeforeStrong = tx.OnStrongLock
 }
 
 // publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the
