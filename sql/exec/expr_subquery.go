@@ -111,8 +111,10 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		if e.Comparison != nil {
 			bounded := b.canRetryRowByRow
 			b.canRetryRowByRow = false
-			if q.comparison, err = b.scalar(e.Comparison, inner); err == nil && len(e.Outer) == 0 {
-				q.rows, err = b.rowSet(e, inner)
+			if q.comparison, err = b.scalar(e.Comparison, inner); err == nil && e.Kind == plan.Any {
+				if q.setUpHash(e, inner); !q.hashed && len(e.Outer) == 0 {
+					q.rows, err = b.rowSet(e, inner)
+				}
 			}
 			b.canRetryRowByRow = bounded
 		}
@@ -155,17 +157,14 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		}
 		q.nested = inner[q.column].t.OID == e.T.OID
 	}
-	if e.Kind == plan.Any && len(q.outer) == 0 {
-		q.setUpHash(e, inner)
-	} else {
-		q.rows = nil
+	if len(q.outer) > 0 {
+		q.hashed, q.rows = false, nil
+		return q, nil
 	}
-	if len(q.outer) == 0 {
-		if b.subqueries == nil {
-			b.subqueries = map[*plan.Subquery]*subquery{}
-		}
-		b.subqueries[e] = q
+	if b.subqueries == nil {
+		b.subqueries = map[*plan.Subquery]*subquery{}
 	}
+	b.subqueries[e] = q
 	return q, nil
 }
 
@@ -186,7 +185,7 @@ func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 	if !ok1 || !ok2 || left.ID != e.Placeholders[0] || inner.find(right.ID) < 0 || kindOf(right.T) != kindOf(left.T) {
 		return
 	}
-	q.hashed, q.hashColumn, q.rows = true, inner.find(right.ID), nil
+	q.hashed, q.hashColumn = true, inner.find(right.ID)
 	q.set.t = left.T
 }
 
