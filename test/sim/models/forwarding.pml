@@ -3,8 +3,9 @@
  *
  * The client pipelines a block that takes an advisory lock, changes a setting, writes and commits, or else sends one
  * write outside a block. It does not look at a response before it sends the next request. A rival wants the same lock.
+ * The gateway judges from a request's text whether it may commit, and can be wrong.
  */
-mtype = { LOCK, SET, WRITE, COMMIT, DONE, LOCK_CALL, GRANTED, STATE, ROLLED_BACK, UNKNOWN };
+mtype = { LOCK, SET, WRITE, COMMIT, DONE, LOCK_CALL, COMMIT_CALL, GRANTED, STATE, ROLLED_BACK, UNKNOWN };
 
 chan requests = [2] of { mtype };
 chan responses = [3] of { mtype };
@@ -13,6 +14,8 @@ bool broken, inBlock;
 /* commits counts the times that the write has been committed. told is the client's last response. */
 byte commits;
 mtype told;
+/* expected is set while the gateway knows that its request may commit. */
+bool expected;
 /* setting is the gateway's copy. */
 bool setting;
 /* The gateway holds the lock, and has promised the delegate that it lasts until time has passed. */
@@ -59,7 +62,17 @@ end:
 			responses!LOCK_CALL;
 end_call:	requests?GRANTED
 		:: request == SET -> changed = true
-		:: request == COMMIT || (request == WRITE && !inBlock) -> atomic { commit() }
+		:: request == COMMIT || (request == WRITE && !inBlock) ->
+#ifdef BREAK_COMMITS_ARE_ANNOUNCED
+#else
+			if
+			:: !expected ->
+				responses!COMMIT_CALL;
+end_announce:			requests?GRANTED
+			:: else
+			fi;
+#endif
+			atomic { commit() }
 		:: else
 		fi;
 #ifdef BREAK_STATE_PRECEDES_OUTPUT
@@ -73,24 +86,24 @@ end_call:	requests?GRANTED
 }
 
 #ifdef BREAK_OUTCOME_IS_UNKNOWN
-#define mayCommit(request) false
+#define mayCommit false
 #else
-#define mayCommit(request) (request == COMMIT || !inBlock)
+#define mayCommit expected
 #endif
 #ifdef BREAK_ONLY_READS_RUN_AGAIN
 #define mayRunAgain true
 #else
-#define mayRunAgain false
+#define mayRunAgain !expected
 #endif
 
 /* lose answers a request whose response has not arrived. */
-inline lose(request) {
+inline lose() {
 	lost = true;
 	if
 	:: !inBlock && mayRunAgain -> atomic { commit() }; told = DONE
 	:: else ->
 		if
-		:: mayCommit(request) ->
+		:: mayCommit ->
 #ifdef BREAK_LOCKS_OUTLAST_PROMISE
 			skip;
 #else
@@ -113,12 +126,14 @@ inline send(request) {
 		skip
 #endif
 	:: else ->
+		if :: expected = (request == COMMIT || !inBlock) :: expected = false fi;
 		requests!request;
 		do
 		:: responses?STATE -> setting = true
 		:: responses?LOCK_CALL -> locked = true; promised = true; requests!GRANTED
+		:: responses?COMMIT_CALL -> expected = true; requests!GRANTED
 		:: responses?DONE -> told = DONE; break
-		:: broken -> lose(request); break
+		:: broken -> lose(); break
 		od
 	fi
 }
