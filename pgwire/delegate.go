@@ -190,7 +190,8 @@ func (d *delegate) begin(f *forward.Frame) error {
 	if d.c == nil || d.link.Context().Err() != nil {
 		return errGatewayLost
 	}
-	d.input, d.consumed, d.asked = f.Data, 1, notAsked
+	d.consumed = 0
+	d.take(f)
 	if err := d.session.Load().Begin(f.Begin, f.Changes); err != nil || len(f.Begin.TableLocks) == 0 {
 		return err
 	}
@@ -326,12 +327,18 @@ func (d *delegate) await(what asking) error {
 			d.terminate(errGatewayLost)
 			return io.EOF
 		}
-		d.input, d.asked, d.mayBeAnswered = f.Data, notAsked, false
-		d.consumed++
+		d.take(f)
 		return nil
 	case <-d.woken:
 		return os.ErrDeadlineExceeded
 	}
+}
+
+// take makes an Input frame the current one.
+func (d *delegate) take(f *forward.Frame) {
+	d.input, d.asked, d.mayBeAnswered = f.Data, notAsked, false
+	d.consumed++
+	d.session.Load().ExpectsCommit = f.ExpectsCommit
 }
 
 // Read implements net.Conn. The input consists of whole messages, so only COPY can find it empty.

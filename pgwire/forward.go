@@ -104,7 +104,7 @@ func (c *connection) forward(kind byte, body, bind []byte) bool {
 	}()
 	following := c.gather(kind, body)
 	isUnanswered := w.parts == 1
-	sendErr := f.Send(w.input, bind)
+	sendErr := f.Send(w.input, bind, w.outlook)
 	wantsData := false // The delegate waits for the data of COPY, but may also send notices.
 	for err := sendErr; err == nil && c.writer.err == nil; {
 		frame, isLast, receiveErr := f.Receive()
@@ -117,7 +117,7 @@ func (c *connection) forward(kind byte, body, bind []byte) bool {
 		switch {
 		case c.writer.err != nil:
 		case wantsData && c.gatherCopyData():
-			wantsData, err = false, f.Send(w.input, nil)
+			wantsData, err = false, f.Send(w.input, nil, w.outlook)
 		case wantsData:
 		case isLast:
 			return true

@@ -33,6 +33,8 @@ type Delegate struct {
 	misplaced  []byte
 	// sharesLocks is set while the gateway may still hold table locks for the session.
 	sharesLocks atomic.Bool
+	// ExpectsCommit must be set to that field of each Input frame.
+	ExpectsCommit bool
 }
 
 // OpenDelegate opens a session that the caller must close. The gateway has checked the login. It fails if the two nodes
@@ -55,6 +57,12 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 	d.tx.OnStrongLock = func(ctx context.Context) (err error) { // It would conflict with those of the gateway.
 		if d.sharesLocks.Swap(false) {
 			_, err = gateway(ctx, &forward.Call{Kind: forward.UnlockTables})
+		}
+		return err
+	}
+	d.control.Announce = func(ctx context.Context) (err error) {
+		if !d.ExpectsCommit && !faultinject.Broken(faultinject.CommitsAreAnnounced) {
+			_, err = gateway(ctx, &forward.Call{Kind: forward.AnnounceCommit})
 		}
 		return err
 	}

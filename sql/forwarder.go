@@ -81,6 +81,8 @@ type turn struct {
 	// isAccepted or isRefused is set once the delegate has answered, and last is its latest state or nil.
 	isAccepted, isRefused bool
 	last                  *forward.State
+	// isCommitAnnounced is set from the call AnnounceCommit until the request has been answered.
+	isCommitAnnounced bool
 	// ctx is nil unless the gateway waits for the delegate. A cancel request ends it.
 	ctx context.Context
 	// early is a frame that has arrived during AwaitDelegate. giveUp is set once the session has been terminated.
@@ -277,9 +279,9 @@ func (f *Forwarder) Outlook() forward.Outlook { return forward.Outlook{InBlock: 
 
 var errLinkBroken = errors.New("the link to the delegate is broken")
 
-// Send passes whole messages to the delegate. bind is as in forward.Begin. After an error, nothing has been passed, and
-// the caller must call Lose.
-func (f *Forwarder) Send(messages, bind []byte) error {
+// Send passes whole messages to the delegate. bind is as in forward.Begin, and o as for Lose. After an error, nothing
+// has been passed, and the caller must call Lose.
+func (f *Forwarder) Send(messages, bind []byte, o forward.Outlook) error {
 	s, frame := f.s, forward.Frame{Kind: forward.Input, Data: messages}
 	if f.active == nil {
 		f.turn = turn{ctx: s.activity.BeginStatement(s.kept.Statements.Query, s.types.StatementTime, 0)}
@@ -290,7 +292,13 @@ func (f *Forwarder) Send(messages, bind []byte) error {
 		f.turn.ctx = s.activity.BeginCommit(0)
 	}
 	f.turn.sent++
+	frame.ExpectsCommit = o.MayCommit && !f.mayRunAgain(o)
 	return f.active.Send(&frame)
+}
+
+// mayRunAgain reports whether the gateway would repeat a request if the link broke now.
+func (f *Forwarder) mayRunAgain(o forward.Outlook) bool {
+	return !f.turn.isAccepted && f.offer.isHarmless && o.IsSingle()
 }
 
 // begin makes the link to the target of the offer the active one, and completes the transaction's first frame.
@@ -358,6 +366,9 @@ func (f *Forwarder) Receive() (frame *forward.Frame, isLast bool, err error) {
 		s.activity.TimeTransaction(false)
 	}
 	isLast = frame.Kind != forward.Output && frame.Consumed == t.sent
+	if isLast && frame.Kind == forward.Ready {
+		t.isCommitAnnounced = false
+	}
 	switch {
 	case frame.Kind == forward.Terminate:
 		s.Terminate(frame.Failure.Err())
@@ -395,17 +406,17 @@ func (f *Forwarder) next() *forward.Frame {
 		if frame == nil || frame.Kind == forward.Refused {
 			return frame
 		}
-		if s.tx.KV != nil { // The delegate has its table locks now.
-			s.tx.DiscardKV()
-		}
-		if frame.Kind == forward.Locked {
-			continue
-		}
 		if !t.isAccepted {
 			t.isAccepted = true
+			if s.tx.KV != nil { // The delegate has its table locks now.
+				s.tx.DiscardKV()
+			}
 			f.pool.Forwarded.Add(1)
 			s.kept.Advisory.LeaveToDelegate()
 			s.control.Follow(s.tx.State)
+		}
+		if frame.Kind == forward.Locked {
+			continue
 		}
 		if frame.Kind != forward.Request {
 			return frame
@@ -448,6 +459,8 @@ func (f *Forwarder) serve(c *forward.Call, r *forward.Result) error {
 	case forward.EndTemporary:
 		kept.Temporary.End()
 	case forward.UnlockTables: // Any frame has that effect.
+	case forward.AnnounceCommit:
+		f.turn.isCommitAnnounced = true
 	case forward.Audit:
 		err = f.s.audit.Serve(c)
 	default:
@@ -527,17 +540,18 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 	defer f.endTurn()
 	f.discard()
 	hasNotRun := isUnanswered && (sendErr != nil || t.isRefused)
-	mayRunAgain := (f.offer.isHarmless && o.IsSingle()) || faultinject.Broken(faultinject.OnlyReadsRunAgain)
-	if !t.isAccepted && (hasNotRun || mayRunAgain) {
+	if f.mayRunAgain(o) || (!t.isAccepted && (hasNotRun || faultinject.Broken(faultinject.OnlyReadsRunAgain))) {
 		f.pool.Pause(f.offer.target, refusalPause)
 		f.Stay()
 		return nil
 	}
 	f.pool.Lost.Add(1)
-	if s.kept.Scope.TemporarySchema != "" { // The last forward.Horizon may be missing.
+	if s.kept.Scope.TemporarySchema != "" { // The last forward.State may be missing.
 		s.server.awaitSchema(context.Background())
+		s.kept.Temporary.OnCommit = true
 	}
-	o.MayCommit = o.MayCommit && !hasNotRun
+	o.MayCommit = (o.MayCommit && !hasNotRun) || t.isCommitAnnounced
+	s.audit.LoseDelegate(o.MayCommit)
 	s.kept.Advisory.LoseDelegate(o.MayCommit)
 	s.kept.Notifications.AfterCommit(false)
 	s.kept.Sequences.DropReserved()

@@ -324,6 +324,9 @@ const (
 	// StatePrecedesOutput requires a gateway to know the changes of a session before its client does. If it is broken,
 	// it learns of them only at the end of the forwarding.
 	StatePrecedesOutput
+	// CommitsAreAnnounced requires a delegate to tell its gateway of a commit that the gateway does not expect. If it
+	// is broken, the gateway relies on its own reading of the statements.
+	CommitsAreAnnounced
 	count
 )
 
@@ -447,6 +450,7 @@ var names = [count]string{
 	LocksOutlastLostCommits:      "advisory locks outlast a lost delegate's commit",
 	TableLocksAreHandedOver:      "a gateway hands its table locks over",
 	StatePrecedesOutput:          "a gateway learns of a session's changes before its client",
+	CommitsAreAnnounced:          "a delegate announces an unexpected commit",
 }
 
 // String returns a short description of the rule.

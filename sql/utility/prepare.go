@@ -40,7 +40,7 @@ func (u *Runner) runPrepare(ctx context.Context, p *statement.Prepared, n *parse
 		if err != nil {
 			return err
 		}
-		q.Declared = append(q.Declared, t)
+		q.Declared = append(q.Declared, t.WithoutModifier()) // as in PostgreSQL
 	}
 	if err := u.Statements.DescribePlanned(ctx, q); err != nil {
 		return err

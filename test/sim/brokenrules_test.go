@@ -231,6 +231,7 @@ var directedTests = map[faultinject.Rule]func(*testing.T){
 	faultinject.LocksOutlastLostCommits: TestLocksOutlastLostCommit,
 	faultinject.TableLocksAreHandedOver: TestSchemaChangeWaitsForParsedStatement,
 	faultinject.StatePrecedesOutput:     TestSessionSurvivesItsDelegate,
+	faultinject.CommitsAreAnnounced:     TestLostResponses,
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -181,6 +184,7 @@ func TestLostResponses(t *testing.T) {
 		{true, "COMMIT; BEGIN", "40003 E", 1},
 		{true, "ROLLBACK", "<nil> I", 0},
 		{true, "ROLLBACK; " + update, "40003 I", 1},
+		{true, "SET dialect = mysql; CREATE TABLE own (k int)", "40001 E", 0}, // The announcement is not answered.
 	}
 	withForwarding(t, func(t *testing.T, c forwardingCluster) {
 		var sessions []placementSession
@@ -203,6 +207,84 @@ func TestLostResponses(t *testing.T) {
 			expect(t, one.text, c.observer.rows(fmt.Sprint("SELECT v FROM t WHERE k = ", i+1)), fmt.Sprint(one.commits))
 		}
 	})
+}
+
+// The delegate is lost in the middle of a request, whose earlier statements have taken effect.
+func TestLostAfterUnexpectedWork(t *testing.T) {
+	const update, value = "UPDATE t SET v = v + 1 WHERE k = #", "SELECT v FROM t WHERE k = #"
+	const misread = value + "; " + update + ` /* \ */; COMMIT; SELECT pg_sleep(9)`
+	cases := []struct{ before, lost, outcome, check, want string }{
+		{"SET client_encoding = latin1", misread, "40003 E", value, "1"},
+		{"SET standard_conforming_strings = off", misread, "40003 E", value, "1"},
+		{"SET client_encoding = latin1", update + ` AND pg_sleep(9) IS NULL -- \`, "40003 I", value, "0"},
+		{"BEGIN; " + update, "SET dialect = mysql; CREATE TABLE a (k int); SELECT sleep(9)", "40003 E", value, "1"},
+		{
+			"BEGIN; " + update, "CREATE TEMP TABLE own (k int) ON COMMIT DELETE ROWS; COMMIT; SELECT pg_sleep(9)",
+			"40003 I", "INSERT INTO own VALUES (1); COMMIT; SELECT count(*) FROM own", "0",
+		},
+	}
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		var sessions []placementSession
+		var waits []func() string
+		forRow := func(i int, text string) string { return strings.ReplaceAll(text, "#", fmt.Sprint(i+1)) }
+		for i, one := range cases {
+			s := c.begin(i + 1)
+			s.rows("ROLLBACK")
+			s.rows(forRow(i, one.before))
+			sessions, waits = append(sessions, s), append(waits, s.start(forRow(i, one.lost)))
+		}
+		time.Sleep(3 * time.Second)
+		c.holder.Kill()
+		for i, one := range cases {
+			expect(t, one.lost, waits[i](), one.outcome)
+			sessions[i].rows("ROLLBACK")
+			expect(t, one.lost, sessions[i].rows(forRow(i, one.check)), one.want)
+		}
+	})
+}
+
+// A read cannot run again once the gateway has released the locks of Parse.
+func TestLostReadAfterHandover(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		c.observer.rows("CREATE TABLE u (k int); CREATE TABLE far (k int PRIMARY KEY)")
+		c.observer.rows("ALTER TABLE far SPLIT AT VALUES (0)")
+		ranges, err := c.Ranges(t.Context())
+		expect(t, "the ranges", codeOf(err), "<nil>")
+		third := c.Machines()[2]
+		c.Await("the lease moves", func(ctx context.Context) bool {
+			return c.TransferLease(ctx, ranges[len(ranges)-1].Start, kvpb.StoreID(third.ID())) == nil
+		})
+		s := c.begin(1)
+		s.rows("ROLLBACK")
+		s.rows("BEGIN")
+		s.send(&pgproto3.Parse{Query: "TABLE u"}, &pgproto3.Sync{})
+		c.Network.SetQuality(c.holder.Name, third.Name, network.Quality{Latency: 300 * time.Millisecond})
+		wait := s.start("SELECT (SELECT k FROM far WHERE k = v) FROM t WHERE k = 1")
+		time.Sleep(200 * time.Millisecond)
+		c.holder.Kill()
+		expect(t, "the read", wait(), "40001 E")
+	})
+}
+
+// Each recorded change gets an outcome in the gateway's log.
+func TestLostDelegateIsAudited(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.json")
+	withConfiguredForwarding(t, func(machine int, c *node.Config) { c.AuditLog = fmt.Sprint(path, machine) },
+		func(t *testing.T, c forwardingCluster) {
+			c.observer.rows("ALTER TABLE t SET (audit = 'all')")
+			committed, open, committing := c.begin(1), c.begin(2), c.begin(3)
+			committed.rows("COMMIT; BEGIN")
+			open.rows("CREATE TABLE u (k int)")
+			c.holder.Kill()
+			expect(t, "without changes", committed.outcome("SELECT 1"), "40001 E")
+			expect(t, "an open block", open.outcome("SELECT 1"), "40001 E")
+			outcome := map[string]string{"40001 I": "rolled back", "40003 I": "unknown"}[committing.outcome("COMMIT")]
+			log, err := os.ReadFile(path + "1")
+			expect(t, "reading the log", codeOf(err), "<nil>")
+			got := regexp.MustCompile(`"[a-z ]+","changes":\d`).FindAllString(string(log), -1)
+			expect(t, "the outcomes", strings.Join(got, " "),
+				`"committed","changes":1 "rolled back","changes":2 "`+outcome+`","changes":1`)
+		})
 }
 
 // send sends messages, and returns a summary of the responses up to the next ReadyForQuery.
@@ -596,6 +678,14 @@ func TestLiteralsOfPreparedStatementsTravel(t *testing.T) {
 		s.rows("PREPARE p AS SELECT '(2020-01-02)'::moment")
 		s.rows("SET timezone = 'UTC'; COMMIT")
 		expect(t, "the literal", s.rows("EXECUTE p"), `("2020-01-01 15:00:00+00")`)
+
+		s.rows("CREATE TABLE u (m moment); PREPARE q AS INSERT INTO u VALUES ('(2020-01-02)')")
+		s.rows("PREPARE r (varchar(2)) AS UPDATE t SET v = 1 WHERE k = 1 RETURNING $1")
+		expect(t, "a parameter with a modifier", c.forward(s, "BEGIN; EXECUTE r ('abc')"), "abc")
+		s.rows("COMMIT")
+		c.observer.rows("ALTER TABLE u ALTER m TYPE text; DROP TYPE moment")
+		c.forward(s, "UPDATE t SET v = 1 WHERE k = 1; EXECUTE q")
+		expect(t, "a literal of a dropped type", s.rows("TABLE u"), "(2020-01-02)")
 	})
 }
 

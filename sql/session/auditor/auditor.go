@@ -36,6 +36,8 @@ type Auditor struct {
 
 	// Changes counts the recorded changes of the transaction that have not been undone.
 	Changes int
+	// delegated is the same number for the session's delegate.
+	delegated int
 	// accessed holds the accesses that have been recorded for the client's statement, and text is that statement in the
 	// form for those records, or "".
 	accessed map[tableAccess]bool
@@ -66,26 +68,31 @@ func (a *Auditor) EndRequest() {
 // record writes a record with the identity of the session. It returns error 58030 if that fails, unless a superuser has
 // logged in, who may have to free disk space. The record is then in the node's log.
 func (a *Auditor) record(kind audit.Kind, attributes ...any) error {
+	return a.recordChanges(a.Changes, kind, attributes...)
+}
+
+// recordChanges is like record. open is the number of changes whose outcome has not been recorded afterwards.
+func (a *Auditor) recordChanges(open int, kind audit.Kind, attributes ...any) error {
 	identity := []any{
 		"pid", a.Activity.PID, "user", a.Request.User, "role", a.Scope.CurrentUser(), "database", a.Request.Database,
 	}
 	if a.Request.ForJob {
 		identity = append(identity, "job", true)
 	}
-	err := a.write(kind, append(identity, attributes...))
+	err := a.write(open, kind, append(identity, attributes...))
 	if err != nil && a.Scope.LoggedInAsSuperuser() {
 		return nil
 	}
 	return err
 }
 
-func (a *Auditor) write(kind audit.Kind, attributes []any) error {
+func (a *Auditor) write(open int, kind audit.Kind, attributes []any) error {
 	if a.Gateway == nil || !a.Log.Wants(kind) {
 		return a.Log.Record(kind, attributes...)
 	}
 	encoded, err := json.Marshal(attributes)
 	if err == nil {
-		c := &forward.Call{Kind: forward.Audit, Name: string(kind), Attributes: encoded}
+		c := &forward.Call{Kind: forward.Audit, Name: string(kind), Attributes: encoded, Count: int64(open)}
 		_, err = a.Gateway(context.Background(), c)
 	}
 	if pgerror.Code(err) == pgerror.ConnectionFailure { // The record may be that of a commit, so it must be somewhere.
@@ -102,7 +109,21 @@ func (a *Auditor) Serve(c *forward.Call) error {
 	if err := decoder.Decode(&attributes); err != nil {
 		return err
 	}
-	return a.Log.Record(audit.Kind(c.Name), attributes...)
+	err := a.Log.Record(audit.Kind(c.Name), attributes...)
+	if err == nil || audit.Kind(c.Name) == audit.Transaction { // Otherwise the change is refused.
+		a.delegated = int(c.Count)
+	}
+	return err
+}
+
+// LoseDelegate records the outcome of the changes that a lost delegate has recorded.
+func (a *Auditor) LoseDelegate(mayCommit bool) {
+	a.Changes, a.delegated = a.delegated, 0
+	if mayCommit {
+		a.EndTransaction("unknown")
+	} else {
+		a.EndTransaction("rolled back")
+	}
 }
 
 // HasRecorded reports whether there is a record of the running statement's accesses or of the transaction's changes.
@@ -115,7 +136,7 @@ func (a *Auditor) RecordAction(kind audit.Kind, describe func() string, action f
 		return action()
 	}
 	statement := describe()
-	if err := a.record(kind, "statement", statement, "outcome", "started"); err != nil {
+	if err := a.recordChanges(a.Changes+1, kind, "statement", statement, "outcome", "started"); err != nil {
 		return err
 	}
 	err := action()
@@ -186,18 +207,19 @@ func (a *Auditor) RecordAccess(t *catalog.Table, kind catalog.Access, historical
 	if a.accessed[key] {
 		return nil
 	}
-	err := a.record(audit.Access, "access", kind, "schema", schema.NameOf(t.Schema), "table", t.Name, "oid", t.ID,
-		"statement", a.statement())
+	changes := a.Changes
+	if kind == catalog.WriteAccess {
+		changes++
+	}
+	err := a.recordChanges(changes, audit.Access, "access", kind, "schema", schema.NameOf(t.Schema), "table", t.Name,
+		"oid", t.ID, "statement", a.statement())
 	if err != nil {
 		return err
 	}
 	if a.accessed == nil {
 		a.accessed = map[tableAccess]bool{}
 	}
-	a.accessed[key] = true
-	if kind == catalog.WriteAccess {
-		a.Changes++
-	}
+	a.accessed[key], a.Changes = true, changes
 	return nil
 }
 
@@ -212,7 +234,7 @@ func (a *Auditor) EndTransaction(outcome string, attributes ...any) {
 func (a *Auditor) conclude(outcome string, kept int, attributes ...any) {
 	if a.Changes > kept {
 		all := append([]any{"outcome", outcome, "changes", a.Changes - kept}, attributes...)
-		_ = a.record(audit.Transaction, all...) // It is too late to refuse.
+		_ = a.recordChanges(kept, audit.Transaction, all...) // It is too late to refuse.
 		a.Changes, a.accessed = kept, nil
 	}
 }

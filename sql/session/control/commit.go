@@ -67,6 +67,11 @@ func (ctl *Control) CommitBy(ctx context.Context, end func(context.Context) erro
 		}
 		ctl.Tx.KV.SetLockTimeout(timeout)
 	}
+	if ctl.Announce != nil && (ctl.Notifications.HasPending() || (ctl.Tx.KV != nil && ctl.Tx.KV.HasWrites())) {
+		if err := ctl.Announce(ctx); err != nil {
+			return err
+		}
+	}
 	if err := end(ctx); err != nil {
 		if impatient && errors.As(err, new(*kvpb.LockNotAvailableError)) && !client.IsAmbiguous(err) {
 			return ctl.Tx.Catalog.StaleDescriptorError(0)

@@ -55,10 +55,13 @@ const (
 	// BeginTemporary announces the temporary schema Name, which the held job Number drops. EndTemporary releases it.
 	BeginTemporary CallKind = 5
 	EndTemporary   CallKind = 6
-	// Audit writes a record of the kind Name, whose attributes are the JSON array Attributes.
+	// Audit writes a record of the kind Name, whose attributes are the JSON array Attributes. Count is the number of
+	// recorded changes whose outcome is still open afterwards.
 	Audit CallKind = 7
 	// UnlockTables returns once the gateway has released the table locks of Begin.
 	UnlockTables CallKind = 8
+	// AnnounceCommit makes the gateway expect a commit for the rest of the request.
+	AnnounceCommit CallKind = 9
 )
 
 // Frame is one message on a Link.
@@ -82,6 +85,9 @@ type Frame struct {
 	Call    *Call
 	Result  *Result
 	Failure *Failure
+	// ExpectsCommit is set in Input if the gateway would report the loss of the link as 40003. Otherwise the delegate
+	// must make the call AnnounceCommit before it commits a write.
+	ExpectsCommit bool
 }
 
 // Open describes the session that a delegate is to act for.
@@ -326,6 +332,7 @@ func (m *Frame) Append(b []byte) []byte {
 	if m.Failure != nil {
 		b = wire.AppendMessage(b, 12, m.Failure.Append)
 	}
+	b = wire.AppendBool(b, 13, m.ExpectsCommit)
 	return b
 }
 
@@ -365,6 +372,8 @@ func (m *Frame) Unmarshal(b []byte) error {
 		case 12:
 			m.Failure = new(Failure)
 			d.Check(m.Failure.Unmarshal(d.Bytes()))
+		case 13:
+			m.ExpectsCommit = d.Bool()
 		}
 	}
 	return d.Err()

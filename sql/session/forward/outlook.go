@@ -10,7 +10,8 @@ import (
 // Effect is what a statement does to the transaction block of its session.
 type Effect uint8
 
-// The effects. Any statement commits if it runs outside a block. Unknown is that of one which may do anything.
+// The effects. Any statement commits if it runs outside a block. Unknown stands for any number of statements
+// that may do anything.
 const (
 	Plain Effect = iota
 	Begins
@@ -70,6 +71,7 @@ func (o *Outlook) Add(e Effect) {
 		o.InBlock = e == RollsBackAndChains
 	case Unknown:
 		o.InBlock, o.MayCommit = true, true
+		o.statements++
 	}
 }
 

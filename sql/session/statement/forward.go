@@ -226,7 +226,9 @@ func (ss *Set) literalsOf(list []forward.Literal) (map[plan.Literal]types.Datum,
 	literals := map[plan.Literal]types.Datum{}
 	for _, l := range list {
 		t, err := ss.typeOf(types.OID(l.Type))
-		if err != nil {
+		if pgerror.Code(err) == pgerror.UndefinedObject { // No plan can use the value any more.
+			continue
+		} else if err != nil {
 			return nil, err
 		}
 		value, err := rowenc.DecodeValue(l.Value, t)
@@ -250,11 +252,13 @@ func (p *Prepared) WasTold(columns []plan.ResultColumn) bool {
 
 // Effects returns the effects of the statements of a query string. Several plain ones may count as two.
 func (ss *Set) Effects(text string) []forward.Effect {
-	if (ss.Settings.Current.BackslashEscapes || ss.Types.ClientEncoding.Converts()) && strings.Contains(text, `\`) {
+	maySplit := strings.Contains(strings.TrimRight(text, "; \n"), ";")
+	isStandard := !ss.Settings.Current.BackslashEscapes && !ss.Types.ClientEncoding.Converts()
+	if maySplit && !isStandard && strings.Contains(text, `\`) {
 		return []forward.Effect{forward.Unknown} // The text would have to be converted first.
 	}
 	if !postgres.AnyBeginsWith(text, "begin", "start", "commit", "end", "rollback", "abort", "prepare") {
-		if strings.Contains(strings.TrimRight(text, "; \n"), ";") {
+		if maySplit {
 			return twoPlain
 		}
 		return twoPlain[:1]
