@@ -63,6 +63,7 @@ func (s *Server) OpenDelegate(o *forward.Open, c client.Connection, gateway forw
 	d.control.Announce = func(ctx context.Context) (err error) {
 		if !d.ExpectsCommit && !faultinject.Broken(faultinject.CommitsAreAnnounced) {
 			_, err = gateway(ctx, &forward.Call{Kind: forward.AnnounceCommit})
+			d.ExpectsCommit = err == nil
 		}
 		return err
 	}

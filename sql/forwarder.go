@@ -112,6 +112,11 @@ func (s *Session) runOrForward(ctx context.Context, p *portal.Portal, fn func() 
 	if isResumed {
 		return s.retrier.RunFromHere(ctx, attempt.FirstWork, fn)
 	}
+	if s.control.Announce != nil && !s.tx.HasBlock() { // Outside a block, a command may commit by itself.
+		if err := s.control.Announce(ctx); err != nil {
+			return err
+		}
+	}
 	if f == nil || s.tx.Settled {
 		return s.retrier.Run(ctx, fn)
 	}
@@ -577,9 +582,11 @@ func (f *Forwarder) Lose(o forward.Outlook, isUnanswered bool, sendErr error) *p
 func (f *Forwarder) close() {
 	if f.active != nil {
 		f.s.Terminate(pgerror.New(pgerror.ConnectionFailure, "the client has disconnected"))
+		isUnanswered := f.turn.ctx != nil
 		f.turn.ctx = f.s.activity.BeginCommit(0)
 		for f.active != nil {
 			if _, _, err := f.Receive(); err != nil {
+				f.s.audit.LoseDelegate(isUnanswered)
 				f.discard()
 			}
 		}

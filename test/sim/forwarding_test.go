@@ -176,6 +176,7 @@ func TestLostResponses(t *testing.T) {
 		{false, "BEGIN; " + update, "40001 E", 0},
 		{false, "BEGIN; " + update + "; COMMIT", "40003 I", 1},
 		{false, "SELECT FROM t a JOIN t b ON b.k = a.v WHERE a.k = #", "<nil> I", 0},
+		{false, "SELECT FROM t a JOIN t b ON b.k = a.v, pg_partition_tree('t') WHERE a.k = #", "40003 I", 0},
 		{false, "SELECT FROM t WHERE k = #; " + update, "40003 I", 1},
 		{true, update, "40001 E", 0},
 		{true, "SELECT '; COMMIT'", "40001 E", 0},
@@ -218,6 +219,10 @@ func TestLostAfterUnexpectedWork(t *testing.T) {
 		{"SET standard_conforming_strings = off", misread, "40003 E", value, "1"},
 		{"SET client_encoding = latin1", update + ` AND pg_sleep(9) IS NULL -- \`, "40003 I", value, "0"},
 		{"BEGIN; " + update, "SET dialect = mysql; CREATE TABLE a (k int); SELECT sleep(9)", "40003 E", value, "1"},
+		{
+			"BEGIN; " + update + "; PREPARE TRANSACTION 'g'; BEGIN; SAVEPOINT a",
+			"SET dialect = mysql; DROP TABLE IF EXISTS b; COMMIT PREPARED 'g'; SELECT sleep(9)", "40003 E", value, "1",
+		},
 		{
 			"BEGIN; " + update, "CREATE TEMP TABLE own (k int) ON COMMIT DELETE ROWS; COMMIT; SELECT pg_sleep(9)",
 			"40003 I", "INSERT INTO own VALUES (1); COMMIT; SELECT count(*) FROM own", "0",
@@ -272,18 +277,20 @@ func TestLostDelegateIsAudited(t *testing.T) {
 	withConfiguredForwarding(t, func(machine int, c *node.Config) { c.AuditLog = fmt.Sprint(path, machine) },
 		func(t *testing.T, c forwardingCluster) {
 			c.observer.rows("ALTER TABLE t SET (audit = 'all')")
-			committed, open, committing := c.begin(1), c.begin(2), c.begin(3)
+			committed, open, committing, leaving := c.begin(1), c.begin(2), c.begin(3), c.begin(4)
 			committed.rows("COMMIT; BEGIN")
 			open.rows("CREATE TABLE u (k int)")
 			c.holder.Kill()
 			expect(t, "without changes", committed.outcome("SELECT 1"), "40001 E")
 			expect(t, "an open block", open.outcome("SELECT 1"), "40001 E")
 			outcome := map[string]string{"40001 I": "rolled back", "40003 I": "unknown"}[committing.outcome("COMMIT")]
+			expect(t, "closing", codeOf(leaving.conn.Close(t.Context())), "<nil>")
+			time.Sleep(time.Minute)
 			log, err := os.ReadFile(path + "1")
 			expect(t, "reading the log", codeOf(err), "<nil>")
 			got := regexp.MustCompile(`"[a-z ]+","changes":\d`).FindAllString(string(log), -1)
 			expect(t, "the outcomes", strings.Join(got, " "),
-				`"committed","changes":1 "rolled back","changes":2 "`+outcome+`","changes":1`)
+				`"committed","changes":1 "rolled back","changes":2 "`+outcome+`","changes":1 "rolled back","changes":1`)
 		})
 }
 

@@ -72,7 +72,7 @@ func (b *binder) finish(p *plan.Plan) {
 		p.ConstantExpressions = constantExpressions(p.Root, nil)
 	}
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()
-	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.AnyNodeScalar(p.Root, plan.IsVolatile)
+	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.CallsVolatile(p.Root)
 	p.Changed, p.Locked, p.Rechecks = b.changed, b.locked, b.c.Rechecks
 	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
 	p.TriggerFunctions = b.triggerFunctions

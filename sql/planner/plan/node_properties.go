@@ -262,8 +262,11 @@ func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID)
 }
 
 // NodeIsVolatile reports whether a tree calls a volatile function or has other side effects, such as row locks.
-func NodeIsVolatile(n Node) bool {
-	return AnyNodeScalar(n, IsVolatile) || anyNodeFunction(n, isVolatileFunction) || hasSideEffects(n)
+func NodeIsVolatile(n Node) bool { return CallsVolatile(n) || hasSideEffects(n) }
+
+// CallsVolatile reports whether a tree calls a volatile function, in an expression or as a source of rows.
+func CallsVolatile(n Node) bool {
+	return AnyNodeScalar(n, IsVolatile) || anyNodeFunction(n, isVolatileFunction)
 }
 
 func hasSideEffects(n Node) bool {

@@ -63,7 +63,8 @@ type Control struct {
 
 	// EndTemporary runs the ON COMMIT actions of temporary tables.
 	EndTemporary func(context.Context) error
-	// Announce is called before writes or notifications are committed. It is nil except in a delegate.
+	// Announce is called before writes or notifications are committed, and before a statement outside a block. It is
+	// nil except in a delegate.
 	Announce func(context.Context) error
 	// TakeFault reports whether a commit must fail with the given fault. It is nil except in tests.
 	TakeFault func(CommitFault) bool

@@ -86,7 +86,7 @@ type Frame struct {
 	Result  *Result
 	Failure *Failure
 	// ExpectsCommit is set in Input if the gateway would report the loss of the link as 40003. Otherwise the delegate
-	// must make the call AnnounceCommit before it commits a write.
+	// must make the call AnnounceCommit before it commits a write or runs a further statement outside a block.
 	ExpectsCommit bool
 }
 
