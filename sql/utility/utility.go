@@ -281,7 +281,10 @@ func (u *Runner) describeUtility(
 	ctx context.Context, p *statement.Prepared,
 ) (columns []plan.ResultColumn, parameters []*types.T, err error) {
 	var query parser.Node // the part of the statement that gives its parameters their types
+	count := p.Statement.Parameters
 	switch n := p.Statement.AST.(type) {
+	case *parser.Prepare:
+		count = 0 // They belong to the statement that it prepares.
 	case *parser.Show:
 		columns, err = u.Parameters.ShowColumns(n.Name)
 	case *parser.Explain:
@@ -298,7 +301,7 @@ func (u *Runner) describeUtility(
 		_, parameters, err = u.Planner.Describe(ctx, query, p.Text, p.Declared)
 		return columns, parameters, err
 	}
-	parameters = make([]*types.T, max(p.Statement.Parameters, len(p.Declared)))
+	parameters = make([]*types.T, max(count, len(p.Declared)))
 	copy(parameters, p.Declared)
 	for i, t := range parameters {
 		parameters[i] = cmp.Or(t, types.Text)
