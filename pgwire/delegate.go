@@ -180,6 +180,7 @@ func (d *delegate) begin(f *forward.Frame) error {
 			return err
 		}
 		c.session, c.writer.sink, c.writer.encoding = session, d, session.Encoding
+		c.writer.beforeWrite = func() { d.stage(false) } // Any output may reveal a change, even within a request.
 		c.reader.memory, c.writer.memory = session.Memory(), session.Memory()
 		d.c = c
 		d.session.Store(session)
@@ -258,12 +259,8 @@ func (d *delegate) serveMessages(bind []byte) *pgerror.Error {
 			}
 			continue
 		}
-		isNamed := len(body) > 1 && ((kind == 'P' && body[0] != 0) || kind == 'C')
 		if !c.dispatch(kind, body) {
 			return errGatewayLost
-		}
-		if isNamed {
-			d.stage(false) // A later statement may flush the response.
 		}
 		if len(c.writer.out) > maxPipelinedBytes {
 			_ = c.writer.flush()
@@ -272,10 +269,12 @@ func (d *delegate) serveMessages(bind []byte) *pgerror.Error {
 	return nil
 }
 
-// stage adds the changes of the session to the next frame.
+// stage adds the changes of the session to the next frame, unless it has been closed.
 func (d *delegate) stage(isLast bool) {
-	changes := d.session.Load().Changes(isLast)
-	d.changes <- append(<-d.changes, changes)
+	if s := d.session.Load(); s != nil {
+		changes := s.Changes(isLast)
+		d.changes <- append(<-d.changes, changes)
+	}
 }
 
 func (d *delegate) send(f *forward.Frame) error {

@@ -29,6 +29,9 @@ const (
 // writer collects the messages to the client in one buffer. After a write error it discards all output.
 type writer struct {
 	sink io.Writer
+	// beforeWrite, if set, is called on the connection's goroutine before the buffer goes to sink.
+	beforeWrite func()
+
 	out  []byte
 	sent int64 // the number of bytes that have already been sent
 	err  error
@@ -62,6 +65,9 @@ func (w *writer) flush() error {
 	return w.flushTo(func(out []byte) (int, error) {
 		if len(out) == 0 {
 			return 0, nil
+		}
+		if w.beforeWrite != nil {
+			w.beforeWrite()
 		}
 		return w.sink.Write(out)
 	})
@@ -122,6 +128,9 @@ func (w *writer) flushDuring(ctx context.Context) error {
 	w.finishNotices()
 	if err := w.awaitPending(ctx); err != nil {
 		return err
+	}
+	if w.beforeWrite != nil {
+		w.beforeWrite()
 	}
 	sink, out, result := w.sink, w.out, make(chan error, 1)
 	w.out, w.pending = nil, result

@@ -253,11 +253,10 @@ func (f *Forwarder) IsActive() bool { return f != nil && f.active != nil }
 
 // Effects returns the effects of the statements in a Query or a Parse message that is about to be sent.
 func (f *Forwarder) Effects(text string) []forward.Effect {
-	effects := f.s.kept.Statements.Effects(text)
-	if f.active == nil && f.offer.skip < len(effects) {
-		return effects[f.offer.skip:]
+	if f.active == nil {
+		return f.s.kept.Statements.Effects(text, f.offer.skip)
 	}
-	return effects
+	return f.s.kept.Statements.Effects(text, 0)
 }
 
 // EffectOf returns the effect that a prepared statement had at the last ReadyForQuery, or later.

@@ -143,6 +143,46 @@ func TestSessionSurvivesItsDelegate(t *testing.T) {
 	}
 }
 
+// The client has seen that its state is committed, but the rest of its request is still running.
+func TestStateSurvivesWithinARequest(t *testing.T) {
+	for name, request := range map[string]func(create string) []pgproto3.FrontendMessage{
+		"full buffer": func(create string) []pgproto3.FrontendMessage {
+			const rest = "; COMMIT; SELECT repeat('x', 100) FROM generate_series(1, 2000); SELECT pg_sleep(9)"
+			return []pgproto3.FrontendMessage{&pgproto3.Query{String: create + rest}}
+		},
+		"Flush": func(create string) (all []pgproto3.FrontendMessage) {
+			for _, text := range []string{create, "COMMIT", "SELECT pg_sleep(9)"} {
+				all = append(append(all, running("", text)[:3]...), &pgproto3.Flush{})
+			}
+			return append(all, &pgproto3.Sync{})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withForwarding(t, func(t *testing.T, c forwardingCluster) {
+				var sessions []placementSession
+				var requests sync.WaitGroup
+				for i := range sessionStates {
+					sessions = append(sessions, c.begin(i+1))
+				}
+				for i, s := range sessions {
+					requests.Go(func() {
+						got := s.send(request(sessionStates[i].create)...)
+						if !strings.Contains(got, "COMMIT ") || !strings.HasSuffix(got, "40003 I") {
+							t.Errorf("%s: %s", sessionStates[i].create, got)
+						}
+					})
+				}
+				time.Sleep(3 * time.Second)
+				c.holder.Kill()
+				requests.Wait()
+				for i, s := range sessions {
+					expect(t, sessionStates[i].create, s.rows(sessionStates[i].show), sessionStates[i].want)
+				}
+			})
+		})
+	}
+}
+
 func TestDelegateHasTheStateOfItsSession(t *testing.T) {
 	withForwarding(t, func(t *testing.T, c forwardingCluster) {
 		for _, state := range sessionStates {
@@ -244,6 +284,25 @@ func TestLostAfterUnexpectedWork(t *testing.T) {
 			expect(t, one.lost, waits[i](), one.outcome)
 			sessions[i].rows("ROLLBACK")
 			expect(t, one.lost, sessions[i].rows(forRow(i, one.check)), one.want)
+		}
+	})
+}
+
+// Only a single read runs again, even if the delegate has not answered yet.
+func TestLostStringRunsOnce(t *testing.T) {
+	withForwarding(t, func(t *testing.T, c forwardingCluster) {
+		const rest = "SELECT v FROM t WHERE k = 1; SELECT nextval('s'); SELECT pg_sleep(9)"
+		var waits []func() string
+		for skipped := range 4 {
+			s := c.begin(1)
+			s.rows("ROLLBACK")
+			s.rows("BEGIN")
+			waits = append(waits, s.start(strings.Repeat("SET LOCAL work_mem = '9MB'; ", skipped)+rest))
+		}
+		time.Sleep(3 * time.Second)
+		c.holder.Kill()
+		for skipped, wait := range waits {
+			expect(t, fmt.Sprint(skipped, " statements at the gateway"), wait(), "40001 E")
 		}
 	})
 }

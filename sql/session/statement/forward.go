@@ -250,8 +250,9 @@ func (p *Prepared) WasTold(columns []plan.ResultColumn) bool {
 	})
 }
 
-// Effects returns the effects of the statements of a query string. Several plain ones may count as two.
-func (ss *Set) Effects(text string) []forward.Effect {
+// Effects returns the effects of the statements of a query string, after the first skip of them. If the string has only
+// plain ones and may have several, there are two effects, however many statements remain.
+func (ss *Set) Effects(text string, skip int) []forward.Effect {
 	maySplit := strings.Contains(strings.TrimRight(text, "; \n"), ";")
 	isStandard := !ss.Settings.Current.BackslashEscapes && !ss.Types.ClientEncoding.Converts()
 	if maySplit && !isStandard && strings.Contains(text, `\`) {
@@ -264,11 +265,11 @@ func (ss *Set) Effects(text string) []forward.Effect {
 		return twoPlain[:1]
 	}
 	list, err := ss.ParseNested(ss.Types.Ctx, text)
-	if err != nil {
+	if err != nil || (skip > 0 && skip >= len(list)) {
 		return []forward.Effect{forward.Unknown}
 	}
-	effects := make([]forward.Effect, len(list))
-	for i, s := range list {
+	effects := make([]forward.Effect, len(list)-skip)
+	for i, s := range list[skip:] {
 		effects[i] = forward.EffectOf(s.AST)
 	}
 	return effects
@@ -283,7 +284,7 @@ func (ss *Set) EffectOf(name []byte) forward.Effect {
 	case p.dormant == nil:
 		return forward.EffectOf(p.Statement.AST)
 	case p.dormant.Prepare == "":
-		if effects := ss.Effects(p.Text); len(effects) > 0 {
+		if effects := ss.Effects(p.Text, 0); len(effects) > 0 {
 			return effects[0]
 		}
 	}
