@@ -74,7 +74,6 @@ var onlyValues = map[string][]string{
 	"track_counts":                        {"on"},
 	"track_functions":                     {"none"},
 	"array_nulls":                         {"on"},
-	"transform_null_equals":               {"off"},
 	"allow_in_place_tablespaces":          {"off"},
 	"exit_on_error":                       {"off"},
 	"ignore_checksum_failure":             {"off"},

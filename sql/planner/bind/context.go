@@ -95,6 +95,8 @@ type Context struct {
 	// Definition is true if the query defines a view or a new table, so that no client sees its result. NewTable is
 	// true in the second case.
 	Definition, NewTable bool
+	// Transient is true if the text is bound only under the settings of the session, and is not stored.
+	Transient bool
 	// Author, if it is not nil, needs USAGE on the types that stored SQL names.
 	Author *catalog.Rights
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.

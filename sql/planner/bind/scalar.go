@@ -261,6 +261,13 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 		}
 		return b.fold(call), nil
 	}
+	if tested := b.comparedWithNull(e); tested != nil {
+		if !b.c.Transient {
+			return nil, b.positioned(pgerror.Unsupported(`"= NULL" in DDL while transform_null_equals is on`).
+				WithHint("Write IS NULL."), e.Position)
+		}
+		return b.test(s, &parser.Test{Position: e.Position, Kind: parser.IsNull, Argument: tested})
+	}
 	if q, ok := e.Right.(*parser.Subquery); ok && isRowExpression(e.Left) && q.Kind == parser.ScalarSubquery {
 		return b.rowSubquery(s, e, q)
 	}
@@ -277,6 +284,27 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 		return result, err
 	}
 	return b.checked(result, result.Type()) // This operator of hstore is populate_record.
+}
+
+// comparedWithNull returns x if e is x = NULL or NULL = x and transform_null_equals applies to it, and otherwise nil.
+// The setting never applies to stored SQL, whose meaning was fixed when it was defined.
+func (b *binder) comparedWithNull(e *parser.Binary) parser.Expression {
+	isNull := func(x parser.Expression) bool {
+		k, ok := x.(*parser.Constant)
+		return ok && k.Kind == parser.NullConstant
+	}
+	tested, other := e.Left, e.Right
+	if isNull(tested) {
+		tested, other = other, tested
+	}
+	if e.Operator != "=" || !isNull(other) || e.Schema != "" || e.LooseCoercion || b.stored != nil {
+		return nil
+	}
+	b.dependOnSetting("transform_null_equals")
+	if value, _ := b.types.Setting("transform_null_equals"); value != "on" {
+		return nil
+	}
+	return tested
 }
 
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {

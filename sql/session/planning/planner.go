@@ -108,7 +108,7 @@ func (pl *Planner) BindContext(
 		Substitution: pl.Substitution, Trigger: pl.TriggerOfStatement(), Unlocked: pl.Tx.Catalog.Unlocked(),
 		DisabledRewrites: pl.Settings.Current.DisabledRewrites, Rechecks: pl.Tx.Rechecks(),
 		TriggerFields: pl.TriggerFields, History: &statementHistory{planner: pl},
-		LockView:  pl.viewLocker(ctx, resolver),
+		LockView: pl.viewLocker(ctx, resolver), Transient: true,
 		Sponsored: pl.Scope.Sponsor() != "", Seal: pl.Scope.Seal, RestrictedKinds: pl.Settings.Current.RestrictedKinds,
 	}
 }
