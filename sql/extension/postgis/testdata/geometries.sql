@@ -179,3 +179,19 @@ FROM shapes, (VALUES (4), (6)) v (x) WHERE id = 4;
 SELECT ST_Length(ST_ClipByBox2D('LINESTRING(1 1,7 1,1 1,1 9)', 'BOX(0 0,4 4)')), ST_AsText(ST_Buffer(ST_Point(1, 1), -1));
 --> st_length | st_astext
 --> 9 | POLYGON EMPTY
+-- These grids have older datums. Each point lies where one Helmert transformation is clearly the best.
+SELECT srid, ST_AsText(p, 1), ST_AsText(ST_Transform(p, 4326), 5)
+FROM (VALUES (28992, 4.9, 52.37), (2056, 8.54, 47.37), (31370, 4.35, 50.85), (31287, 11.4, 47.27), (31467, 8.7, 50.1),
+    (2100, 23.7, 38), (29903, -6.3, 53.3)) v (srid, x, y), ST_Transform(ST_Point(x, y, 4326), srid) p;
+--> srid | st_astext | st_astext
+--> 28992 | POINT(121819.4 487013.8) | POINT(4.9 52.37)
+--> 2056 | POINT(2683186.3 1247156.7) | POINT(8.54 47.37)
+--> 31370 | POINT(148679.4 171066.8) | POINT(4.35 50.85)
+--> 31287 | POINT(253818.7 376319.7) | POINT(11.4 47.27)
+--> 31467 | POINT(3478610.3 5551573) | POINT(8.7 50.1)
+--> 2100 | POINT(473511.1 4205569.6) | POINT(23.7 38)
+--> 29903 | POINT(313389 229065.8) | POINT(-6.3 53.3)
+SELECT ST_AsText(ST_Transform(ST_Point(14.42, 50.09, 4156), 5514), 2),
+    ST_AsText(ST_Transform(ST_Point(-740000, -1040000, 5514), 4156), 7);
+--> st_astext | st_astext
+--> POINT(-742949.43 -1042796.97) | POINT(14.4555318 50.1185257)

@@ -22,6 +22,8 @@ type projection struct {
 // eccentricity is the first eccentricity of an ellipsoid.
 type eccentricity float64
 
+const sphere eccentricity = 0
+
 // parallelRadius returns the radius of the circle at a latitude.
 func (e eccentricity) parallelRadius(lat float64) float64 {
 	s := float64(e) * math.Sin(lat)
@@ -168,6 +170,60 @@ func equalAreaConic(e eccentricity, origin, first, second float64) projection {
 	return conic(n, origin,
 		func(lat float64) float64 { return math.Sqrt(c-n*e.zoneArea(math.Sin(lat))) / n },
 		func(r float64) float64 { return e.fromZoneArea((c - r*r*n*n) / n) })
+}
+
+// doubleProjection maps the ellipsoid conformally to Gauss's sphere for a latitude, turns that sphere, and projects it.
+// tilt returns the angle by which the central meridian moves south, given the image of the latitude. The source is
+// IOGP's Guidance Note 7-2.
+func doubleProjection(e eccentricity, origin float64, tilt func(float64) float64, ofSphere projection) projection {
+	sin, cos := math.Sincos(origin)
+	e2 := float64(e * e)
+	n, radius := math.Sqrt(1+e2*math.Pow(cos, 4)/(1-e2)), math.Sqrt(1-e2)/(1-e2*sin*sin)
+	image := math.Asin(sin / n)
+	offset, angle := sphere.isometric(image)-n*e.isometric(origin), tilt(image)
+	return projection{
+		forward: func(lon, lat float64) (x, y float64) {
+			x, y = ofSphere.forward(turn(n*lon, sphere.fromIsometric(n*e.isometric(lat)+offset), angle))
+			return radius * x, radius * y
+		},
+		inverse: func(x, y float64) (lon, lat float64) {
+			lon, lat = ofSphere.inverse(x/radius, y/radius)
+			lon, lat = turn(lon, lat, -angle)
+			return lon / n, e.fromIsometric((sphere.isometric(lat) - offset) / n)
+		},
+	}
+}
+
+// turn rotates a point on a sphere so that the point of the central meridian at a latitude reaches the equator.
+func turn(lon, lat, by float64) (float64, float64) {
+	sin, cos := math.Sincos(by)
+	x, y, z := math.Cos(lat)*math.Cos(lon), math.Cos(lat)*math.Sin(lon), math.Sin(lat)
+	x, z = cos*x+sin*z, cos*z-sin*x
+	return math.Atan2(y, x), math.Atan2(z, math.Hypot(x, y))
+}
+
+func toEquator(lat float64) float64 { return lat }
+
+// stereographic is the stereographic projection of a sphere, centered on the equator.
+var stereographic = projection{
+	forward: func(lon, lat float64) (x, y float64) {
+		k := 2 / (1 + math.Cos(lat)*math.Cos(lon))
+		return k * math.Cos(lat) * math.Sin(lon), k * math.Sin(lat)
+	},
+	inverse: func(x, y float64) (lon, lat float64) {
+		depth := 1 - (x*x+y*y)/4
+		return math.Atan2(x, depth), math.Atan2(y, math.Hypot(x, depth))
+	},
+}
+
+// These are the colatitude of the axis of Krovak's cone and its standard parallel, in degrees.
+const krovakAxis, krovakParallel = 30 + 17.0/60 + 17.30311/3600, 78.5
+
+// krovak is the oblique conformal conic projection of Czechia and Slovakia, with axes to the east and the north.
+func krovak(e eccentricity, origin float64) projection {
+	const parallel = krovakParallel * radiansPerDegree
+	return doubleProjection(e, origin, func(float64) float64 { return -krovakAxis * radiansPerDegree },
+		conformalConic(sphere, math.Pi/2, parallel, parallel))
 }
 
 func equalAreaAzimuthal(e eccentricity, origin float64) projection {

@@ -17,6 +17,9 @@ func TestEachSystemReturnsToItsStart(t *testing.T) {
 		}
 		start := spatial.Vertex{X: math.Remainder(s.meridian+2.1, 360),
 			Y: 0.9*parametersOf(e.Proj()).number("lat_0", 0) + 1}
+		if s.IsGeographic() && len(s.regions) > 0 { // Far from its area, a datum's ellipsoid is far from the surface.
+			start = spatial.Vertex{X: s.regions[0].west + 0.1, Y: s.regions[0].south + 0.1}
+		}
 		there, _ := Transform(spatial.Geometry{}.NewPoint(start), globe, s)
 		back, err := Transform(there, s, globe)
 		tolerance := 1e-10

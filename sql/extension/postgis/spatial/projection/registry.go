@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"maps"
@@ -18,6 +19,8 @@ var (
 	geographicData string
 	//go:embed projected.tsv
 	projectedData string
+	//go:embed shifts.tsv
+	shiftData string
 )
 
 // Entry is a built-in reference system. Its SRID is its EPSG code.
@@ -32,7 +35,7 @@ var entries = sync.OnceValue(func() map[int32]*Entry {
 	all, bases := map[int32]*Entry{}, map[string][]string{}
 	add := func(code string, e *Entry) {
 		srid, _ := strconv.Atoi(code) // The tables are generated, and a test checks them.
-		e.SRID, e.system = int32(srid), sync.OnceValues(func() (*System, error) { return parseParameters(e.Proj()) })
+		e.SRID, e.system = int32(srid), sync.OnceValues(e.load)
 		all[e.SRID] = e
 	}
 	for line := range strings.Lines(geographicData) {
@@ -48,6 +51,20 @@ var entries = sync.OnceValue(func() map[int32]*Entry {
 	add(formerWebMercator, &Entry{geographic: all[webMercator].geographic, projected: all[webMercator].projected})
 	return all
 })
+
+func (e *Entry) load() (*System, error) {
+	s, err := parseParameters(e.Proj())
+	for line := range strings.Lines(shiftData) {
+		if fields, ok := strings.CutPrefix(line, e.geographic[0]+"\t"); ok && err == nil {
+			var r region
+			h := &r.shift
+			_, err = fmt.Sscan(strings.ReplaceAll(fields, ",", " "), &r.west, &r.south, &r.east, &r.north,
+				&h[0], &h[1], &h[2], &h[3], &h[4], &h[5], &h[6])
+			s.regions = append(s.regions, r)
+		}
+	}
+	return s, err
+}
 
 // Entries returns the built-in systems in the order of their SRIDs.
 func Entries() []*Entry {
@@ -96,13 +113,15 @@ var (
 	methodNames = map[string]string{
 		"tmerc": "Transverse_Mercator", "lcc": "Lambert_Conformal_Conic_2SP", "aea": "Albers_Conic_Equal_Area",
 		"laea": "Lambert_Azimuthal_Equal_Area", "merc": "Mercator_1SP",
-		"webmerc": "Popular_Visualisation_Pseudo_Mercator",
+		"webmerc": "Popular_Visualisation_Pseudo_Mercator", "sterea": "Oblique_Stereographic",
+		"somerc": "Swiss_Oblique_Cylindrical", "krovak": "Krovak",
 	}
 	parameterNames = [][2]string{
 		{"lat_1", "standard_parallel_1"}, {"lat_2", "standard_parallel_2"}, {"lat_0", "latitude_of_origin"},
 		{"lon_0", "central_meridian"}, {"k", "scale_factor"}, {"x_0", "false_easting"}, {"y_0", "false_northing"},
 	}
-	unitNames = map[string][2]string{"m": {"metre", "9001"}, "ft": {"foot", "9002"},
+	centerNames = map[string]string{"lat_0": "latitude_of_center", "lon_0": "longitude_of_center"}
+	unitNames   = map[string][2]string{"m": {"metre", "9001"}, "ft": {"foot", "9002"},
 		"us-ft": {"US survey foot", "9003"}}
 )
 
@@ -129,10 +148,17 @@ func (e *Entry) WKT() string {
 		method = strings.Replace(method, "2SP", "1SP", 1)
 	}
 	parts := []string{base, `PROJECTION["` + method + `"]`}
+	if method == "Krovak" {
+		parts = append(parts, fmt.Sprintf(`PARAMETER["azimuth",%.15g],PARAMETER["pseudo_standard_parallel_1",%g]`,
+			krovakAxis, krovakParallel))
+	}
 	for _, names := range parameterNames {
 		value, ok := p.unused[names[0]]
 		if strings.HasPrefix(names[1], "false") {
 			value = strconv.FormatFloat(p.number(names[0], 0)/units[unit], 'g', 13, 64)
+		}
+		if method == "Krovak" || method == "Swiss_Oblique_Cylindrical" {
+			names[1] = cmp.Or(centerNames[names[0]], names[1])
 		}
 		if ok {
 			parts = append(parts, `PARAMETER["`+names[1]+`",`+value+"]")

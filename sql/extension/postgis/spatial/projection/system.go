@@ -15,13 +15,38 @@ import (
 // System is a spatial reference system.
 type System struct {
 	Spheroid spatial.Spheroid
-	// shift is the Helmert transformation to WGS 84: three translations in meters, three rotations of the position
-	// vector in arc seconds, and the scale in parts per million.
-	shift [7]float64
+	// shift converts to WGS 84, except within regions, of which the first that contains a point applies.
+	shift   helmert
+	regions []region
 	// The remaining fields are unset if the coordinates are longitude and latitude in degrees.
 	projection
 	meridian                       float64 // degrees
 	scale, easting, northing, unit float64 // meters
+}
+
+// helmert is a transformation to WGS 84: three translations in meters, three rotations of the position vector in arc
+// seconds, and the scale in parts per million.
+type helmert [7]float64
+
+// region is an area with its own transformation. Its bounds are in degrees, and may cross the antimeridian.
+type region struct {
+	west, south, east, north float64
+	shift                    helmert
+}
+
+// shiftAt returns the transformation for a position in radians.
+func (s *System) shiftAt(lon, lat float64) helmert {
+	lon, lat = wrap(lon)/radiansPerDegree, lat/radiansPerDegree
+	for _, r := range s.regions {
+		isWithin := lon >= r.west && lon <= r.east
+		if r.west > r.east {
+			isWithin = lon >= r.west || lon <= r.east
+		}
+		if isWithin && lat >= r.south && lat <= r.north {
+			return r.shift
+		}
+	}
+	return s.shift
 }
 
 // IsGeographic reports whether the coordinates are longitude and latitude.
@@ -33,6 +58,8 @@ var (
 		"GRS80":  {Radius: 6378137, InverseFlattening: 298.257222101},
 		"airy":   {Radius: 6377563.396, InverseFlattening: 299.3249646},
 		"bessel": {Radius: 6377397.155, InverseFlattening: 299.1528128},
+		"clrk66": {Radius: 6378206.4, InverseFlattening: 294.978698213898},
+		"GRS67":  {Radius: 6378160, InverseFlattening: 298.247167427},
 		"intl":   {Radius: 6378388, InverseFlattening: 297},
 		"krass":  {Radius: 6378245, InverseFlattening: 298.3},
 	}
@@ -161,7 +188,18 @@ func (s *System) readProjection(p *parameters, method string) {
 	case "merc":
 		s.projection, s.scale = mercator(e), s.scale*e.parallelRadius(p.number("lat_ts", 0)*radiansPerDegree)
 	case "webmerc":
-		s.projection = mercator(0)
+		s.projection = mercator(sphere)
+	case "sterea":
+		s.projection = doubleProjection(e, origin*radiansPerDegree, toEquator, stereographic)
+	case "somerc":
+		s.projection = doubleProjection(e, origin*radiansPerDegree, toEquator, mercator(sphere))
+	case "krovak":
+		// PROJ has other defaults for this projection, so its parameters must be given.
+		if axis := p.number("alpha", krovakAxis); math.Abs(axis-krovakAxis) > 1e-6 || origin == 0 || s.meridian == 0 ||
+			s.scale == s.Spheroid.Radius {
+			p.refuse("proj", "krovak with another +alpha, or without +lat_0, +lon_0 and +k")
+		}
+		s.projection = krovak(e, origin*radiansPerDegree)
 	case "laea":
 		s.projection = equalAreaAzimuthal(e, origin*radiansPerDegree)
 	case "lcc":
@@ -179,13 +217,15 @@ func (s *System) readProjection(p *parameters, method string) {
 // Transform converts X and Y of each vertex from one system to another. It fails with 22023 if a vertex lies outside
 // the domain of either.
 func Transform(g spatial.Geometry, from, to *System) (spatial.Geometry, error) {
-	if from.IsGeographic() && to.IsGeographic() && from.shift == to.shift {
+	sameDatum := from.shift == to.shift
+	if from.IsGeographic() && to.IsGeographic() && sameDatum {
 		return g, nil
 	}
 	g = g.Map(func(v spatial.Vertex) spatial.Vertex {
 		lon, lat := from.unproject(v.X, v.Y)
-		if from.shift != to.shift {
-			lon, lat = to.fromGeocentric(to.helmert(from.helmert(from.geocentric(lon, lat), 1), -1))
+		if !sameDatum {
+			global := from.shiftAt(lon, lat).move(from.geocentric(lon, lat), 1)
+			lon, lat = to.fromGeocentric(to.shiftAt(lon, lat).move(global, -1))
 		}
 		v.X, v.Y = to.project(lon, lat)
 		return v
@@ -244,15 +284,15 @@ func (s *System) fromGeocentric(p [3]float64) (lon, lat float64) {
 	return math.Atan2(p[1], p[0]), lat
 }
 
-// helmert moves a geocentric position to WGS 84 if the direction is 1, and from it if the direction is -1.
-func (s *System) helmert(p [3]float64, direction float64) (q [3]float64) {
+// move moves a geocentric position to WGS 84 if the direction is 1, and from it if the direction is -1.
+func (h helmert) move(p [3]float64, direction float64) (q [3]float64) {
 	for i := 0; direction < 0 && i < len(p); i++ {
-		p[i] -= s.shift[i]
+		p[i] -= h[i]
 	}
 	for i := range q {
 		j, k := (i+1)%3, (i+2)%3
-		turn := (s.shift[3+j]*p[k] - s.shift[3+k]*p[j]) * radiansPerDegree / 3600
-		q[i] = (p[i]+direction*turn)*math.Pow(1+s.shift[6]/1e6, direction) + max(direction, 0)*s.shift[i]
+		turn := (h[3+j]*p[k] - h[3+k]*p[j]) * radiansPerDegree / 3600
+		q[i] = (p[i]+direction*turn)*math.Pow(1+h[6]/1e6, direction) + max(direction, 0)*h[i]
 	}
 	return q
 }
