@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/shell"
 	"github.com/cairndb/cairn/docs/examples"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func demoCommand() *cobra.Command {
@@ -94,12 +95,25 @@ func demo(ctx context.Context, count int, example *examples.Example) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
 	defer stop()
 	client := exec.CommandContext(ctx, psql, c.Nodes[0].URL())
+	client.Env = append(client.Environ(), "PGOPTIONS="+catalogsFor(ctx, psql)+" "+os.Getenv("PGOPTIONS"))
 	client.Stdin, client.Stdout, client.Stderr = os.Stdin, os.Stdout, os.Stderr
 	client.Cancel = func() error { return client.Process.Signal(syscall.SIGTERM) }
 	signal.Ignore(syscall.SIGINT) // Ctrl-C is meant for psql.
 	// psql reports its own errors, such as a failed statement in a script.
 	_ = client.Run()
 	return nil
+}
+
+// catalogsFor returns the option that makes a session show the system catalogs that an old psql knows. Some of its
+// commands, such as \l, fail on those of a newer server.
+func catalogsFor(ctx context.Context, psql string) string {
+	var major int
+	out, _ := exec.CommandContext(ctx, psql, "--version").Output()
+	if _, err := fmt.Sscanf(string(out), "psql (PostgreSQL) %d", &major); err != nil {
+		return ""
+	}
+	newest, oldest := types.PostgresVersion(0).Major(), (types.PostgresVersions - 1).Major()
+	return fmt.Sprint("-c postgres_version=", min(max(major, oldest), newest))
 }
 
 // loadExample also puts the example's schema on the search path, so that \dt lists its tables.

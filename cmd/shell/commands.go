@@ -17,9 +17,12 @@ const Help = `  \l, \dn, \du        list databases, schemas or roles
   \i FILE             run the statements in a file
   \x [on|off]         print one column per line
   \timing [on|off]    print the duration of each statement
-  \?                  show this list
-  \q                  quit
+  \?, help            show this list
+  \q, exit, quit      quit
 `
+
+// words maps the commands that a terminal also accepts without a backslash to their usual form.
+var words = map[string]string{"help": `\?`, "exit": `\q`, "quit": `\q`}
 
 var errQuit = errors.New("quit")
 

@@ -82,7 +82,7 @@ func receive(conn *pgconn.PgConn, to Receiver) (failure error) {
 		case *pgproto3.CommandComplete:
 			to.Complete(string(m.CommandTag))
 		case *pgproto3.NoticeResponse:
-			to.Notice(describeError(pgconn.ErrorResponseToPgError((*pgproto3.ErrorResponse)(m))))
+			to.Notice(describeError(pgconn.ErrorResponseToPgError((*pgproto3.ErrorResponse)(m)), ""))
 		case *pgproto3.NotificationResponse:
 			to.Notice(fmt.Sprintf("Notification %q with payload %q from process %d.", m.Channel, m.Payload, m.PID))
 		case *pgproto3.CopyInResponse:
@@ -108,8 +108,9 @@ func columnsOf(description *pgproto3.RowDescription) []Column {
 	return columns
 }
 
-// describeError formats an error with the details that the server has sent.
-func describeError(err error) string {
+// describeError formats an error with the details that the server has sent. statement is the text that the error's
+// position refers to, or empty.
+func describeError(err error, statement string) string {
 	e, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
 		return err.Error()
@@ -118,11 +119,38 @@ func describeError(err error) string {
 	if e.Severity == "ERROR" || e.Severity == "FATAL" {
 		text += " (SQLSTATE " + e.Code + ")"
 	}
+	text += showPosition(statement, int(e.Position))
 	if e.Detail != "" {
 		text += "\nDETAIL:  " + e.Detail
 	}
 	if e.Hint != "" {
 		text += "\nHINT:  " + e.Hint
 	}
+	if e.Where != "" && e.Severity == "ERROR" {
+		text += "\nCONTEXT:  " + e.Where
+	}
 	return text
+}
+
+// positionContext is the number of characters that showPosition keeps on each side.
+const positionContext = 40
+
+// showPosition returns two more lines for an error, which point at a character of a statement. Positions count from 1.
+// The result is empty if there is no such position.
+func showPosition(statement string, position int) string {
+	characters := []rune(strings.NewReplacer("\t", " ", "\r", " ").Replace(statement))
+	if statement == "" || position < 1 || position > len(characters)+1 {
+		return ""
+	}
+	lines := strings.Split(string(characters[:position-1]), "\n")
+	before := lines[len(lines)-1]
+	after, _, _ := strings.Cut(string(characters[position-1:]), "\n")
+	if long := []rune(before); len(long) > positionContext {
+		before = "..." + string(long[len(long)-positionContext:])
+	}
+	if long := []rune(after); len(long) > positionContext {
+		after = string(long[:positionContext]) + "..."
+	}
+	before = fmt.Sprintf("LINE %d: %s", len(lines), before)
+	return "\n" + before + after + "\n" + strings.Repeat(" ", displayWidth(before)) + "^"
 }

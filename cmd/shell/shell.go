@@ -140,6 +140,10 @@ func (s *shell) read(ctx context.Context, in, data input) error {
 		} else if err != nil {
 			return err
 		}
+		word := words[strings.ToLower(strings.Trim(line, "; \t\r\n"))]
+		if word != "" && in == input(s.terminal) && pending.Len() == 0 {
+			line = word
+		}
 		if strings.HasPrefix(strings.TrimSpace(line), `\`) && !endsInQuotes(pending.String()) {
 			err = s.command(ctx, line)
 		} else if pending.WriteString(line); pending.Len() == len(line) || strings.Contains(line, ";") {
@@ -192,7 +196,7 @@ func (s *shell) execute(ctx context.Context, statement Statement, data input) (e
 	s.printer.columns = nil
 	flushErr := s.printer.out.Flush()
 	if err := cmp.Or(err, flushErr); err != nil {
-		return errors.New(describeError(err))
+		return errors.New(describeError(err, statement.Text))
 	}
 	if s.timing {
 		s.printer.Notice(fmt.Sprintf("Time: %.3f ms", time.Since(began).Seconds()*1000))
