@@ -119,6 +119,7 @@ type Server struct {
 	defaults    *settings.Values // the default settings
 	info        host.ServerInfo
 	statements  atomic.Int64
+	conflicts   atomic.Int64
 	cluster     transaction.Cluster
 	notifying   atomic.Bool // notifying is set while catalogPeers.Remind has requests in flight.
 	notifiers   sync.WaitGroup
@@ -237,6 +238,9 @@ func (s *Server) Exchange() *exec.Exchange { return s.exchange }
 // Statements returns the number of statements begun so far. A statement of the extended protocol counts once for each
 // message that does work for it.
 func (s *Server) Statements() int64 { return s.statements.Load() }
+
+// Conflicts returns the number of serialization failures that statements have reported at the default isolation level.
+func (s *Server) Conflicts() int64 { return s.conflicts.Load() }
 
 // Close terminates all sessions and stops the server's background work. Package pgwire closes the connections.
 func (s *Server) Close() {

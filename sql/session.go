@@ -221,6 +221,9 @@ func (s *Session) failStatement(e *pgerror.Error) error {
 	if e.Code == pgerror.DeadlockDetected {
 		s.control.Counters.Deadlocks.Add(1)
 	}
+	if e.Hint == client.ReadCommittedHint {
+		s.server.conflicts.Add(1)
+	}
 	numbered := s.kept.Dialect.Rules().NumberedErrors
 	if !s.kept.Dialect.UndoStatement(e) {
 		s.control.Fail()

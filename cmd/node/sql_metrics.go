@@ -145,6 +145,13 @@ func (n *Node) registerSessionMetrics(gauge, counter func(name, help string, val
 		func() float64 { forwarded, _ := n.Forwarded(); return float64(forwarded) })
 	counter("cairn_sql_lost_transactions_total", "Forwarded transactions that failed because their node was lost.",
 		func() float64 { _, lost := n.Forwarded(); return float64(lost) })
+	counter("cairn_sql_conflicts_total", "Errors 40001 in transactions that were SERIALIZABLE by default.",
+		func() float64 {
+			if !n.ready.Load() {
+				return 0
+			}
+			return float64(n.sql.Conflicts())
+		})
 	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0

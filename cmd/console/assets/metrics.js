@@ -12,6 +12,7 @@ const metrics = {
   connections: ['SQL connections', format.number],
   commit: ['Commit latency, p99', format.seconds],
   restarts: ['Transaction restarts per second', format.number],
+  conflicts: ['Serialization failures per second', format.number],
   raft: ['Replication latency, p99', format.seconds],
   leases: ['Leases', format.number],
   replicas: ['Replicas', format.number],

@@ -20,7 +20,7 @@ var (
 	}
 	rateCharts = map[string]string{
 		"statements": "cairn_sql_statement_duration_seconds", "restarts": "cairn_txn_restarts_total",
-		"cpu": "process_cpu_seconds_total",
+		"cpu": "process_cpu_seconds_total", "conflicts": "cairn_sql_conflicts_total",
 	}
 	percentileCharts = map[string]string{
 		"latency": "cairn_sql_statement_duration_seconds", "commit": "cairn_txn_commit_duration_seconds",

@@ -82,10 +82,10 @@ var (
 // RetryHint is the hint of the errors after which a client should retry its transaction.
 const RetryHint = "The transaction might succeed if retried."
 
-// ReadCommittedHint follows RetryHint at SERIALIZABLE, which is Cairn's default level but not PostgreSQL's.
-const ReadCommittedHint = "If the application expects READ COMMITTED, run " +
-
-	"ALTER DATABASE name SET default_transaction_isolation = 'read committed'."
+// ReadCommittedHint replaces RetryHint for a transaction that is SERIALIZABLE only because that is Cairn's default.
+const ReadCommittedHint = RetryHint + " If the application does not retry, give new sessions PostgreSQL's default " +
+	"level: ALTER ROLE ALL SET default_transaction_isolation = 'read committed'. A transaction can then act on rows " +
+	"that another has changed since it read them, unless it locks them."
 
 // transactionError converts the errors after which a transaction must be retried. It returns nil for other errors.
 func transactionError(err error) *pgerror.Error {

@@ -178,9 +178,11 @@ func (ctl *Control) ClientError(ctx context.Context, err error) *pgerror.Error {
 	if e != context.Cause(ctx) {
 		ctl.Monitor.DescribeBlockers(ctx, err, e)
 	}
-	if e.Code == pgerror.SerializationFailure && e.Hint == client.RetryHint && ctl.Tx.Isolation == "serializable" {
+	_, isChosen := ctl.Settings.Current.Lookup("default_transaction_isolation")
+	isDefaultLevel := ctl.Tx.Isolation == "serializable" && !ctl.Tx.NamedLevel && !isChosen
+	if e.Code == pgerror.SerializationFailure && e.Hint == client.RetryHint && isDefaultLevel {
 		hinted := *e
-		hinted.Hint += " " + client.ReadCommittedHint
+		hinted.Hint = client.ReadCommittedHint
 		return &hinted
 	}
 	return e

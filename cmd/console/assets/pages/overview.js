@@ -67,10 +67,20 @@ function controls() {
       `${demo.workload ? 'Stop' : 'Start'} sample workload`));
 }
 
+// Explains the choice of the isolation level while clients get errors because of the default one.
+function conflicts() {
+  const samples = Object.values(state.data.samples?.samples ?? {}).flat();
+  return samples.some((sample) => sample.values.conflicts > 0) && h('div.notice', {role: 'status'},
+    h('strong', 'Clients have recently received serialization failures (SQLSTATE 40001).'),
+    h('div', 'That is normal if they retry. Otherwise, give new sessions the default level of PostgreSQL: ',
+      h('code', "ALTER ROLE ALL SET default_transaction_isolation = 'read committed'")),
+    h('div', 'A transaction can then act on rows that another has changed since it read them, unless it locks them.'));
+}
+
 function render() {
   if (state.errors.nodes?.status === 403) return problem(state.errors.nodes);
   return [
-    h('div.problems', state.data.demo?.failure && problem({message: state.data.demo.failure})),
+    h('div.problems', state.data.demo?.failure && problem({message: state.data.demo.failure}), conflicts()),
     tiles(),
     loaded('samples', (samples) =>
       h('div.charts', ['statements', 'latency', 'leases'].map((name) => metricChart(samples, name)))),
