@@ -1,15 +1,19 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 func initCommand() *cobra.Command {
 	var connection node.Connection
+	var initial catalog.Initial
 	cmd := &cobra.Command{
 		Use:   "init --host=RPCADDR",
 		Short: "Initialize a new cluster",
@@ -20,10 +24,12 @@ their --join list then join automatically.
 A majority of that node's --join addresses must agree. If a cluster exists
 already, or another command creates it, this one fails and changes nothing.
 
-  cairn init --host=127.0.0.1:26357`,
+  cairn init --host=127.0.0.1:26357
+
+` + isolationHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			clusterID, err := connection.Init(cmd.Context())
+			clusterID, err := connection.Init(cmd.Context(), initial)
 			if err != nil {
 				return err
 			}
@@ -32,8 +38,41 @@ already, or another command creates it, this one fails and changes nothing.
 		},
 	}
 	connectionFlags(cmd, &connection)
+	isolationFlag(cmd, &initial)
 	return cmd
 }
+
+const isolationHelp = `Transactions are SERIALIZABLE by default, so concurrent ones can fail and must be
+retried. For an application that does not retry, create the cluster with
+--default-isolation=read-committed, which is PostgreSQL's default. At that level a
+transaction can act on rows that another has changed since it read them, unless it
+locks them. In an existing cluster, the flag has no effect. Use this instead:
+
+  ALTER ROLE ALL SET default_transaction_isolation = 'read committed'`
+
+func isolationFlag(cmd *cobra.Command, initial *catalog.Initial) {
+	cmd.Flags().Var((*isolationLevel)(&initial.Isolation), "default-isolation",
+		"default isolation `level` of a new cluster: serializable, repeatable-read or read-committed")
+}
+
+// isolationLevel is a flag value that holds a level as SHOW prints it.
+type isolationLevel string
+
+// Set implements pflag.Value.
+func (l *isolationLevel) Set(text string) error {
+	level := strings.ToLower(strings.NewReplacer("-", " ", "_", " ").Replace(text))
+	if level != "serializable" && level != "repeatable read" && level != "read committed" {
+		return errors.New("use serializable, repeatable-read or read-committed")
+	}
+	*l = isolationLevel(level)
+	return nil
+}
+
+// String implements pflag.Value.
+func (l *isolationLevel) String() string { return strings.ReplaceAll(string(*l), " ", "-") }
+
+// Type implements pflag.Value.
+func (*isolationLevel) Type() string { return "level" }
 
 func connectionFlags(cmd *cobra.Command, c *node.Connection) {
 	f := cmd.Flags()

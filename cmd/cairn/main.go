@@ -34,7 +34,7 @@ To run a cluster, see "cairn start --help".`,
 	}
 	root.AddCommand(startCommand(), startSingleNodeCommand(), initCommand(), demoCommand(), nodeCommand(),
 		certCommand(), settingCommand(), checkCommand(), workloadCommand(), recoverCommand(), upgradeCommand(),
-		versionCommand())
+		versionCommand(), containerCommand())
 	root.AddCommand(backupCommand(), restoreCommand(), flashbackCommand(), importCommand(), exportCommand(),
 		jobCommand())
 	root.AddCommand(changefeedCommand(), extensionCommand(), branchCommand())

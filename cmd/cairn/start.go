@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -55,12 +56,16 @@ For a secure cluster, see "cairn cert --help".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), config) },
 	}
-	commonFlags(cmd, &config)
-	cmd.Flags().StringVar(&config.AdvertiseRPC, "advertise-rpc", "",
-		"`address` at which other nodes reach this node, if it differs from --rpc")
-	cmd.Flags().StringSliceVar(&config.Join, "join", nil,
-		"RPC `addresses` of some of the cluster's nodes, which may include this node")
+	hostFlags(cmd, &config)
+	clusterFlags(cmd, &config)
 	return cmd
+}
+
+func clusterFlags(cmd *cobra.Command, c *node.Config) {
+	cmd.Flags().StringVar(&c.AdvertiseRPC, "advertise-rpc", "",
+		"`address` at which other nodes reach this node, if it differs from --rpc")
+	cmd.Flags().StringSliceVar(&c.Join, "join", nil,
+		"RPC `addresses` of some of the cluster's nodes, which may include this node")
 }
 
 func startSingleNodeCommand() *cobra.Command {
@@ -74,23 +79,32 @@ func startSingleNodeCommand() *cobra.Command {
   cairn start-single-node --insecure
   psql postgresql://postgres@127.0.0.1:26257/postgres
 
-The data is kept in the directory --store and is available after a restart.`,
+The data is kept in the directory --store and is available after a restart.
+
+` + isolationHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), config) },
 	}
-	commonFlags(cmd, &config)
+	hostFlags(cmd, &config)
+	isolationFlag(cmd, &config.Initial)
 	return cmd
+}
+
+// hostFlags adds the flags of a node that is not in a container.
+func hostFlags(cmd *cobra.Command, c *node.Config) {
+	commonFlags(cmd, c)
+	f := cmd.Flags()
+	f.StringVar(&c.StoreDir, "store", c.StoreDir, "`directory` for the node's data")
+	f.BoolVar(&c.Insecure, "insecure", false, "disable TLS and authentication (loopback addresses only)")
+	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
+		"allow --insecure on non-loopback addresses; anyone who can connect is a superuser")
 }
 
 func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f := cmd.Flags()
-	f.StringVar(&c.StoreDir, "store", c.StoreDir, "`directory` for the node's data")
 	f.StringVar(&c.SQLAddress, "listen", c.SQLAddress, "`address` for PostgreSQL clients")
 	f.StringVar(&c.RPCAddress, "rpc", c.RPCAddress, "`address` for other nodes and for the cairn command")
 	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of the web console, /health and /metrics")
-	f.BoolVar(&c.Insecure, "insecure", false, "disable TLS and authentication (loopback addresses only)")
-	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
-		"allow --insecure on non-loopback addresses; anyone who can connect is a superuser")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key; see cairn cert --help")
 	f.StringVar(&c.StoreKeys.File, "store-key", "",
 		"`file` with the key that encrypts the store, as 64 hexadecimal digits (default: no encryption)")
@@ -199,6 +213,7 @@ func run(ctx context.Context, config node.Config) error {
 		logger.Info("stopped before the node was ready", "signal", s.String())
 		return nil
 	}
+	logger.Info("the default isolation level is " + strings.ToUpper(n.DefaultIsolation()))
 	printReady(n, config.CertsDir)
 
 	select {

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // These are the names of the RPCs that nodes and the cairn command send to a node.
@@ -43,7 +44,9 @@ const (
 	callRecovered  = "Recovered"
 )
 
-type initRequest struct{}
+type initRequest struct {
+	Initial catalog.Initial `json:"initial,omitzero"`
+}
 
 type initResponse struct {
 	ClusterID string `json:"clusterId"`
@@ -117,8 +120,8 @@ func call[Request, Result any](ctx context.Context, c Connection, name string, r
 }
 
 // Init initializes a new cluster on the node and returns the cluster ID.
-func (c Connection) Init(ctx context.Context) (string, error) {
-	r, err := call[initRequest, initResponse](ctx, c, callInit, &initRequest{})
+func (c Connection) Init(ctx context.Context, initial catalog.Initial) (string, error) {
+	r, err := call[initRequest, initResponse](ctx, c, callInit, &initRequest{initial})
 	if err != nil {
 		return "", err
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -19,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/gateway/backstop"
 	"github.com/cairndb/cairn/sql/session/control"
 )
@@ -44,12 +46,19 @@ type Config struct {
 	Join []string
 	// SingleNode makes a node with an empty store initialize its own cluster.
 	SingleNode bool
+	// Initial applies if the node initializes its own cluster.
+	Initial catalog.Initial
+	// Found, if set, takes the place of "cairn init" and of the initialization of a single node. It is called while
+	// the node does not run, once the node and all others in Join have agreed that there is no cluster yet. It must
+	// replace the empty store with that of a new single-node cluster, or leave it empty and fail.
+	Found func(context.Context, Config) error
 
 	Insecure       bool
 	InsecureRemote bool
 	CertsDir       string
 	IdentFile      string // the maps that the rules of HBAFile name; may be empty
 	HBAFile        string // authentication rules; empty for the defaults of package hba
+	OptionalTLS    bool   // makes those defaults accept clients without TLS
 	AuditLog       string // the file for audit records; if empty, a secure node writes them to Logger
 	Locality       string // tiers, see allocator.ParseLocality
 	Cache          Size
@@ -192,6 +201,9 @@ func (c *Config) validate() error {
 	}
 	if min(c.DrainNotice, c.DrainPoolWait, c.DrainTimeout) < 0 {
 		return fmt.Errorf("--drain-notice, --drain-pool-wait and --drain-timeout must not be negative")
+	}
+	if _, err := c.Initial.Locale(); err != nil {
+		return err
 	}
 	if c.MaxOffset <= 0 {
 		return fmt.Errorf("--max-offset must be positive")

@@ -30,7 +30,7 @@ type Demo struct {
 // policies can name it.
 func StartDemo(ctx context.Context, count int, logger *slog.Logger) (*Demo, error) {
 	return startTogether(ctx, count, func(i int) Config {
-		c := demoConfig(logger)
+		c := DemoConfig(logger)
 		c.Locality = fmt.Sprint("zone=", i+1)
 		return c
 	})
@@ -57,7 +57,8 @@ func startTogether(ctx context.Context, count int, config func(int) Config) (*De
 	return d, nil
 }
 
-func demoConfig(logger *slog.Logger) Config {
+// DemoConfig returns the configuration of a small node that keeps its data in memory. logger may be nil.
+func DemoConfig(logger *slog.Logger) Config {
 	c := DefaultConfig()
 	c.StoreDir, c.FS, c.Logger, c.Insecure = "store", vfs.NewMem(), logger, true
 	c.SQLAddress, c.RPCAddress, c.HTTPAddress = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"

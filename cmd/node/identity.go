@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // identity is the content of a store's identity file. It is written when the node joins a cluster and when the cluster
@@ -24,6 +25,8 @@ type identity struct {
 	// Bootstrapping is true while the first node of a cluster is creating the first range. After a crash, the next
 	// start repeats the bootstrap.
 	Bootstrapping bool `json:"bootstrapping,omitempty"`
+	// Initial is what the bootstrap writes to the catalog. It is cleared together with Bootstrapping.
+	Initial catalog.Initial `json:"initial,omitzero"`
 	// ClusterVersion is the last cluster version that the node knew. Every build has stored a number under this name,
 	// so each can tell that a store is not its own. RefusesBelow is the version of the oldest binary that may open it.
 	ClusterVersion version.Version `json:"version"`

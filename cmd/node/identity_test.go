@@ -81,7 +81,7 @@ func TestStoresOfDevelopmentBuildsAreRefusedUntouched(t *testing.T) {
 			}
 			before := describeFiles(t, dir)
 			for _, keys := range []StoreKeys{{}, {File: key}} {
-				c := demoConfig(slog.New(slog.DiscardHandler))
+				c := DemoConfig(slog.New(slog.DiscardHandler))
 				c.FS, c.StoreDir, c.StoreKeys, c.SingleNode = vfs.Default, dir, keys, true
 				n, err := Start(t.Context(), c)
 				if err == nil {

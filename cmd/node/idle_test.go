@@ -38,7 +38,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 	}
 	dir := b.TempDir()
 	config := func(i int) Config {
-		c := demoConfig(slog.New(slog.DiscardHandler))
+		c := DemoConfig(slog.New(slog.DiscardHandler))
 		c.FS, c.StoreDir = vfs.Default, filepath.Join(dir, fmt.Sprint("node", i+1))
 		return c
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/rpc"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // A node creates a cluster only with its own vote and those of a majority of its --join addresses, and only if none
@@ -118,17 +120,21 @@ const (
 
 // initAttempt asks the goroutine that waits for a cluster to create one. outcome receives nil once that is usable.
 type initAttempt struct {
+	initial     catalog.Initial
 	votesNeeded int
 	outcome     chan error
 }
 
 // handleInit serves "cairn init". The node becomes the first node of a new cluster, unless it joins one meanwhile.
-func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, error) {
-	if n.config.SingleNode {
-		return nil, errors.New("a single node initializes itself; there is nothing to do")
+func (n *Node) handleInit(ctx context.Context, r *initRequest) (*initResponse, error) {
+	if _, err := r.Initial.Locale(); err != nil {
+		return nil, err
+	}
+	if n.config.SingleNode || n.config.Found != nil {
+		return nil, errors.New("this node initializes itself; there is nothing to do")
 	}
 	for began := time.Now(); ; {
-		attempt := initAttempt{votesNeeded: len(n.config.Join), outcome: make(chan error, 1)}
+		attempt := initAttempt{initial: r.Initial, votesNeeded: len(n.config.Join), outcome: make(chan error, 1)}
 		if time.Since(began) > initUnanimity {
 			attempt.votesNeeded = len(n.config.Join)/2 + 1
 		}
@@ -156,6 +162,38 @@ func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, e
 			return nil, err
 		}
 	}
+}
+
+// howToInitialize returns the hint for the operator of a node that waits for a cluster.
+func (n *Node) howToInitialize() string {
+	if n.config.Found != nil {
+		return "a new cluster is created only when all nodes in --join are running and empty"
+	}
+	advice := "only if the cluster is new, run: cairn init --host=" + n.rpcAddress
+	if n.secure() {
+		advice += " --certs-dir=" + n.config.CertsDir
+	}
+	return advice
+}
+
+// errMayFound ends the start of a node so that Config.Found can run. The node's votes stay with it meanwhile, because
+// it does not answer.
+var errMayFound = errors.New("the node may create a cluster")
+
+// found starts a node on the store that Config.Found creates.
+func found(ctx context.Context, c Config) (*Node, error) {
+	if err := c.Found(ctx, c); err != nil {
+		return nil, err
+	}
+	return Start(ctx, c)
+}
+
+// wasMember reports whether a store without an identity may have had one, as during a rebuild.
+func (n *Node) wasMember() bool {
+	names, err := n.config.FS.List(n.config.StoreDir)
+	return err != nil || slices.ContainsFunc(names, func(name string) bool {
+		return name == peersFile || strings.HasPrefix(name, damagedPrefix)
+	})
 }
 
 // campaign returns nil if the node may create a cluster.
@@ -209,7 +247,7 @@ func (n *Node) collectVotes(ctx context.Context, own candidacy, needed int) erro
 		}
 	}
 	if len(n.config.Join)-len(silent) < needed {
-		return fmt.Errorf("%d of the %d nodes in --join must agree; start them, and run the command again\n%w",
+		return fmt.Errorf("%d of the %d nodes in --join must agree; start them first\n%w",
 			needed, len(n.config.Join), errors.Join(silent...))
 	}
 	return n.obtainVote(ctx, n.rpcAddress, own)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // retryInterval is the pause between attempts to find the cluster.
@@ -193,17 +195,20 @@ func (n *Node) handleNodes(context.Context, *nodesRequest) (*nodesResponse, erro
 // becomeMember obtains an identity for an empty store by creating or joining a cluster. It waits until that succeeds or
 // ctx ends.
 func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
-	if n.config.SingleNode {
-		return n.createCluster()
+	mayFound := n.config.Found != nil && !n.wasMember()
+	switch {
+	case n.config.SingleNode && n.config.Found == nil:
+		return n.createCluster(n.config.Initial)
+	case n.config.SingleNode && mayFound:
+		return nil, errMayFound
+	case n.config.SingleNode:
+		return nil, hint(fmt.Errorf("store %s has belonged to a cluster", n.config.StoreDir), "add --join")
 	}
-	command := "cairn init --host=" + n.rpcAddress
-	if n.secure() {
-		command += " --certs-dir=" + n.config.CertsDir
-	}
-	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join,
-		"hint", "only if the cluster is new, run: "+command)
-	if err := n.openBallot(); err != nil {
-		return nil, err
+	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join, "hint", n.howToInitialize())
+	if n.config.Found == nil || mayFound {
+		if err := n.openBallot(); err != nil {
+			return nil, err
+		}
 	}
 	for warnAt := time.Now().Add(joinWarnDelay); ; {
 		a := n.join(ctx)
@@ -213,9 +218,18 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 		if a.identity != nil {
 			return a.identity, n.closeBallot(a.identity)
 		}
+		pause, warning := retryInterval, "the node cannot join a cluster"
+		if mayFound && a.obstacle == nil {
+			a.obstacle = n.campaign(ctx, len(n.config.Join))
+			if a.obstacle == nil {
+				return nil, errMayFound
+			}
+			// The pause is random, so that the candidates do not keep splitting the votes.
+			pause, warning = pause+rand.N(retryInterval), "the node cannot create a cluster yet"
+		}
 		if a.obstacle != nil && time.Now().After(warnAt) {
 			warnAt = time.Now().Add(joinWarnInterval)
-			n.config.Logger.Warn("the node cannot join a cluster", "error", a.obstacle,
+			n.config.Logger.Warn(warning, "error", a.obstacle,
 				"hint", "--join takes the RPC addresses of one cluster's nodes (their --rpc), not their SQL addresses")
 		}
 		select {
@@ -225,10 +239,10 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 			err := n.campaign(ctx, attempt.votesNeeded)
 			if err == nil {
 				n.initAnswer = attempt.outcome
-				return n.createCluster()
+				return n.createCluster(attempt.initial)
 			}
 			attempt.outcome <- err
-		case <-time.After(retryInterval):
+		case <-time.After(pause):
 		}
 	}
 }
@@ -314,10 +328,11 @@ func (n *Node) joined(r *joinResponse) joinAttempt {
 }
 
 // createCluster writes the identity of the first node of a new cluster.
-func (n *Node) createCluster() (*identity, error) {
+func (n *Node) createCluster(initial catalog.Initial) (*identity, error) {
 	own := n.config.Binary.Own
 	id := &identity{
 		ClusterID: uuid.NewString(), Node: 1, Store: 1, Bootstrapping: true, ClusterVersion: own, RefusesBelow: own,
+		Initial: initial,
 	}
 	return id, n.closeBallot(id)
 }

@@ -199,6 +199,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		if n.initAnswer != nil {
 			n.initAnswer <- err
 		}
+		if errors.Is(err, errMayFound) {
+			return found(ctx, c)
+		}
 		return nil, err
 	}
 	if n.initAnswer != nil {
@@ -468,11 +471,11 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	schemachange.RegisterJobs(n.jobs, n.db, n.catalog)
 	n.jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {
-		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap); err != nil {
+		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, n.identity.Initial.Bootstrap); err != nil {
 			return fmt.Errorf("creating the first database: %w", err)
 		}
 		n.adopting.Lock()
-		n.persisted.Bootstrapping = false
+		n.persisted.Bootstrapping, n.persisted.Initial = false, catalog.Initial{}
 		err := writeIdentity(n.config.FS, n.config.StoreDir, n.persisted)
 		n.adopting.Unlock()
 		if err != nil {

@@ -45,7 +45,7 @@ func query(t *testing.T, n *Node, sql string) (value int64) {
 // goroutines may leak.
 func TestStoppedNodesLeaveNothingBehind(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
-	c := demoConfig(slog.New(slog.DiscardHandler))
+	c := DemoConfig(slog.New(slog.DiscardHandler))
 	c.SingleNode, c.FS = true, vfs.NewMem()
 	for run := range 2 {
 		n, err := Start(context.Background(), c)

@@ -49,6 +49,9 @@ func (n *Node) loadSecurity() error {
 				"hint", "get the current list from the CA, then send SIGHUP")
 		}
 		s.certs, s.rules = set, hba.Secure
+		if n.config.OptionalTLS {
+			s.rules = hba.OptionalTLS
+		}
 	}
 	if n.config.IdentFile != "" {
 		text, err := os.ReadFile(n.config.IdentFile)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
@@ -11,6 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closedts"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/settings"
 )
 
 // settingsRequest changes a cluster setting. If Name is empty, it only lists the settings.
@@ -69,14 +72,14 @@ func defaultSettings() *cluster.Settings {
 }
 
 // RestoreSettings implements feature.Topology. It leaves out hold_version, which belongs to an upgrade of the original.
-func (t topology) RestoreSettings(ctx context.Context, settings []byte) error {
+func (t topology) RestoreSettings(ctx context.Context, restored []byte) error {
 	_, err := t.node.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		own, err := json.Marshal(s.Settings) // This omits the settings that have not been set.
 		if err != nil {
 			return nil, err
 		}
 		next := s.Next()
-		for _, source := range [][]byte{settings, own} {
+		for _, source := range [][]byte{restored, own} {
 			if err := json.Unmarshal(source, &next.Settings); err != nil {
 				return nil, err
 			}
@@ -88,6 +91,19 @@ func (t topology) RestoreSettings(ctx context.Context, settings []byte) error {
 		return next, nil
 	})
 	return err
+}
+
+// DefaultIsolation returns the isolation level of the sessions whose role, database and client have not chosen one.
+func (n *Node) DefaultIsolation() string {
+	p := settings.Builtin("default_transaction_isolation")
+	if first := n.catalog.Role(catalog.BootstrapSuperuserID); first != nil {
+		for _, setting := range first.CommonSettings {
+			if level, ok := strings.CutPrefix(setting, p.Name+"="); ok {
+				return level
+			}
+		}
+	}
+	return p.Default
 }
 
 // closedLag returns how far closed timestamps lag behind the clock. It costs one atomic load.

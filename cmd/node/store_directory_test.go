@@ -18,7 +18,7 @@ import (
 
 // configWithFiles returns the configuration of a single node whose directory has some files.
 func configWithFiles(t *testing.T, names ...string) Config {
-	c := demoConfig(slog.New(slog.DiscardHandler))
+	c := DemoConfig(slog.New(slog.DiscardHandler))
 	c.FS, c.StoreDir, c.SingleNode, c.Ballast = vfs.Default, t.TempDir(), true, Bytes(1)
 	for _, name := range names {
 		path := filepath.Join(c.StoreDir, name)
@@ -75,7 +75,7 @@ func TestInterruptedSalvageIsCompleted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c := demoConfig(slog.New(slog.DiscardHandler))
+	c := DemoConfig(slog.New(slog.DiscardHandler))
 	c.SingleNode = true
 	n, err := Start(t.Context(), c)
 	must(err)

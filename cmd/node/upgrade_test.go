@@ -32,7 +32,7 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 		{version.Binary{Own: own + 2, Oldest: own + 1}, "too new", "upgrade all nodes to a binary of version"},
 		{version.Binary{Own: version.First - 1, Oldest: 1}, "too old", "the binary that the other nodes run"},
 	} {
-		config := demoConfig(slog.New(slog.DiscardHandler))
+		config := DemoConfig(slog.New(slog.DiscardHandler))
 		config.Join, config.Binary = []string{d.Nodes[0].rpcAddress}, c.binary
 		ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 		n, err := Start(ctx, config)
@@ -59,7 +59,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 	defer cancel()
 	now := version.This
 	next := version.Binary{Own: now.Own + 1, Oldest: now.Own}
-	configs := []Config{demoConfig(slog.New(slog.DiscardHandler)), demoConfig(slog.New(slog.DiscardHandler))}
+	configs := []Config{DemoConfig(slog.New(slog.DiscardHandler)), demoConfig(slog.New(slog.DiscardHandler))}
 	var running []*Node
 	start := func(i int, binary version.Binary) *Node {
 		t.Helper()
@@ -136,7 +136,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 // TestLtreeKeysAcrossUpgrade checks that the keys of both encodings give the order of labels.
 func TestLtreeKeysAcrossUpgrade(t *testing.T) {
 	tier.Integration(t)
-	config := demoConfig(slog.New(slog.DiscardHandler))
+	config := DemoConfig(slog.New(slog.DiscardHandler))
 	config.SingleNode = true
 	for _, step := range []struct {
 		version version.Version
@@ -176,7 +176,7 @@ func TestLtreeKeysAcrossUpgrade(t *testing.T) {
 // TestTailoredLocalesWaitForUpgrade checks that no locale is stored whose keys an older node would compute differently.
 func TestTailoredLocalesWaitForUpgrade(t *testing.T) {
 	tier.Integration(t)
-	config := demoConfig(slog.New(slog.DiscardHandler))
+	config := DemoConfig(slog.New(slog.DiscardHandler))
 	config.SingleNode = true
 	for _, v := range []version.Version{version.Results - 1, version.This.Own} {
 		config.Binary = version.Binary{Own: v, Oldest: version.This.Oldest}

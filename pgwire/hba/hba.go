@@ -65,8 +65,9 @@ type Rules []Rule
 
 // These rules apply when there is no file.
 var (
-	Secure   = mustParse("hostssl all all all cert-or-password")
-	Insecure = mustParse("host all all all trust")
+	Secure      = mustParse("hostssl all all all cert-or-password")
+	OptionalTLS = mustParse("host all all all cert-or-password")
+	Insecure    = mustParse("host all all all trust")
 )
 
 func mustParse(text string) Rules {

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -8,10 +9,39 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
+// Initial holds the choices that are made when a cluster is created. The zero value stands for the defaults.
+type Initial struct {
+	// Isolation is the default_transaction_isolation of all roles, as SHOW prints it.
+	Isolation string `json:"isolation,omitempty"`
+	// Collate and CType are LC_COLLATE and LC_CTYPE of the first databases.
+	Collate string `json:"collate,omitempty"`
+	CType   string `json:"ctype,omitempty"`
+}
+
+// Locale returns the locale of the first databases. The errors are those of Locale.Collation.
+func (i Initial) Locale() (Locale, error) {
+	l := CLocale
+	l.Collate, l.CType = cmp.Or(i.Collate, l.Collate), cmp.Or(i.CType, l.CType)
+	if c, err := l.Collation(); err != nil || c == nil {
+		return l, err
+	}
+	d, err := l.Definition().ForNewObject()
+	l.Tailored = d.Tailored
+	return l, err
+}
+
 // Bootstrap writes the initial catalog of a new cluster: the databases postgres, template0 and template1, the role
 // postgres, and pg_database_owner, which owns the schemas public and whose only member is the owner of the current
 // database. It does nothing if the catalog already exists.
-func Bootstrap(ctx context.Context, t *txn.Txn) error {
+func (i Initial) Bootstrap(ctx context.Context, t *txn.Txn) error {
+	locale, err := i.Locale()
+	if err != nil {
+		return err
+	}
+	var common Settings
+	if i.Isolation != "" {
+		common = Settings{"default_transaction_isolation=" + i.Isolation}
+	}
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
 	})
@@ -24,13 +54,13 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	initial := []Descriptor{
 		&Role{Header: Header{ID: BootstrapSuperuserID, Name: DefaultSuperuserName, Version: 1},
 			Superuser: true, CreateDB: true, CreateRole: true, Login: true, Inherit: true, Replication: true,
-			BypassRLS: true, ConnLimit: -1},
+			BypassRLS: true, ConnLimit: -1, CommonSettings: common},
 		&Role{
 			Header: Header{ID: DatabaseOwnerRoleID, Name: DatabaseOwnerRoleName, Version: 1}, Inherit: true,
 			ConnLimit: -1,
 		},
 	}
-	initial = append(initial, initialDatabases()...)
+	initial = append(initial, initialDatabases(locale)...)
 	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(1)}}}
 	for _, d := range initial {
 		value, err := encode(d)
@@ -54,11 +84,11 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 const template0SchemaID, template1SchemaID ID = 13990, 13991
 
 // initialDatabases returns the databases of a new cluster, each followed by its schema public.
-func initialDatabases() (all []Descriptor) {
+func initialDatabases(locale Locale) (all []Descriptor) {
 	add := func(id, schema ID, name, comment string) *Database {
 		d := &Database{
 			Header: Header{ID: id, Name: name, Version: 1, Owner: DefaultSuperuserName, Comment: comment},
-			Locale: CLocale,
+			Locale: locale,
 		}
 		all = append(all, d, &Schema{Database: id, Header: Header{
 			ID: schema, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,

@@ -50,7 +50,7 @@ func TestSchemaChangesDoNotStarveLeaseRenewal(t *testing.T) {
 	sender := &beforeLeaseWrites{Sender: store.Router}
 	busy, slow := store.DB(t, 1), txn.NewDB(txn.Config{Sender: sender, Clock: store.Clock, Node: 2})
 	t.Cleanup(slow.Close)
-	if err := busy.Run(t.Context(), txn.Options{}, catalog.Bootstrap); err != nil {
+	if err := busy.Run(t.Context(), txn.Options{}, catalog.Initial{}.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	start := func(db *txn.DB, id kvpb.NodeID) *catalog.Manager {
@@ -103,7 +103,7 @@ func (p *announcedPeer) Announce(ctx context.Context, _ kvpb.NodeID, a *catalog.
 
 func TestAnnouncementsKeepTheCacheAsStored(t *testing.T) {
 	store, ctx := onestore.Open(t), wait.Context(t)
-	if err := store.DB(t, 1).Run(ctx, txn.Options{}, catalog.Bootstrap); err != nil {
+	if err := store.DB(t, 1).Run(ctx, txn.Options{}, catalog.Initial{}.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	start := func(id kvpb.NodeID) *catalog.Manager {

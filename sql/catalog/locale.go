@@ -19,7 +19,7 @@ type Locale struct {
 	KeyVersion string `json:"keyVersion"`
 }
 
-// CLocale is the locale of the databases of a new cluster.
+// CLocale is the default locale of the databases of a new cluster.
 var CLocale = Locale{Provider: types.LibcProvider, Collate: "C", CType: "C", KeyVersion: sortkey.Version}
 
 // Collation returns the default collation of a database with the locale. The errors are those of

@@ -33,7 +33,7 @@ func TestChangesDoNotValidateEarlierOnes(t *testing.T) {
 		const tables = 20
 		store, logger := onestore.Open(t), slog.New(slog.DiscardHandler)
 		n := &node{t: t, db: store.DB(t, 1)}
-		if err := n.db.Run(t.Context(), txn.Options{}, catalog.Bootstrap); err != nil {
+		if err := n.db.Run(t.Context(), txn.Options{}, catalog.Initial{}.Bootstrap); err != nil {
 			t.Fatal(err)
 		}
 		n.manager = catalog.NewManager(catalog.Config{DB: n.db, Node: 1, Logger: logger, LeaseDuration: time.Hour})

@@ -34,7 +34,7 @@ func cluster(t *testing.T, nodes int) []*node {
 	for i := range nodes {
 		n := &node{t: t, db: store.DB(t, kvpb.NodeID(i+1))}
 		if i == 0 {
-			if err := n.db.Run(t.Context(), txn.Options{}, catalog.Bootstrap); err != nil {
+			if err := n.db.Run(t.Context(), txn.Options{}, catalog.Initial{}.Bootstrap); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -636,7 +636,7 @@ func TestAStatementThatIsCanceledWhileItWaitsLeavesNoLock(t *testing.T) {
 func BenchmarkResolve(b *testing.B) {
 	store := onestore.Open(b)
 	db := store.DB(b, 1)
-	if err := db.Run(b.Context(), txn.Options{}, catalog.Bootstrap); err != nil {
+	if err := db.Run(b.Context(), txn.Options{}, catalog.Initial{}.Bootstrap); err != nil {
 		b.Fatal(err)
 	}
 	m := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: slog.New(slog.DiscardHandler)})

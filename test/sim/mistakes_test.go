@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
@@ -143,7 +144,7 @@ func TestInitNeedsAMajority(t *testing.T) {
 			t.Helper()
 			m.Start()
 			r.awaitHealth(m, http.StatusServiceUnavailable, "")
-			if _, err := m.Connection().Init(t.Context()); !strings.Contains(fmt.Sprint(err), want) {
+			if _, err := m.Connection().Init(t.Context(), catalog.Initial{}); !strings.Contains(fmt.Sprint(err), want) {
 				t.Fatalf("init on %s returned %v, want %s", m.Name, err, want)
 			}
 		}

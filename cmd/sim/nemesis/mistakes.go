@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/network"
 	kvcluster "github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // These are the mistakes of an operator. They take turns with the hardware faults, and each fails the run unless
@@ -180,7 +181,7 @@ func (n *injection) emptyDisk() error {
 	m.Disk().Replace(crashfs.New())
 	m.Start()
 	n.sleep(20 * time.Millisecond)
-	if id, err := m.Connection().Init(context.Background()); err == nil {
+	if id, err := m.Connection().Init(context.Background(), catalog.Initial{}); err == nil {
 		return fmt.Errorf("init has created the second cluster %s", id)
 	}
 	if err := n.awaitReady(n.cluster.Machines()...); err != nil {
@@ -313,7 +314,9 @@ func (n *injection) initInParallel() error {
 		m.Start()
 	}
 	n.sleep(time.Second)
-	initialize := func(ctx context.Context, m *cluster.Machine) { _, _ = m.Connection().Init(ctx) } // Most must fail.
+	initialize := func(ctx context.Context, m *cluster.Machine) {
+		_, _ = m.Connection().Init(ctx, catalog.Initial{}) // Most must fail.
+	}
 	n.interrupt(machines, initialize)
 	n.interrupt(machines, initialize)
 	time.Sleep(time.Second)
@@ -333,7 +336,7 @@ func (n *injection) initInParallel() error {
 func (n *injection) interruptCommands() error {
 	drained, _, _ := n.shuffled()
 	n.interrupt(n.cluster.Machines(), func(ctx context.Context, at *cluster.Machine) {
-		if _, err := at.Connection().Init(ctx); err == nil {
+		if _, err := at.Connection().Init(ctx, catalog.Initial{}); err == nil {
 			n.cluster.Report(errors.New("a member has accepted init"))
 		}
 		_, _ = at.Connection().Drain(ctx, drained.ID(), time.Second) // It may have been interrupted.

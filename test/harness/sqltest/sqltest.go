@@ -80,7 +80,7 @@ func StartThrough(t testing.TB, wrap func(kv.Sender) kv.Sender) *Node {
 	schema := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: logger, DecodeValue: rowenc.DecodeValue})
 	registry := jobs.NewRegistry(jobs.Config{DB: db, Node: 1, Logger: logger})
 	schemachange.RegisterJobs(registry, db, schema)
-	must(db.Run(t.Context(), txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
+	must(db.Run(t.Context(), txn.Options{Name: "bootstrap"}, catalog.Initial{}.Bootstrap))
 	must(schema.Start(t.Context()))
 	t.Cleanup(schema.Close)
 	must(registry.Start(t.Context()))
