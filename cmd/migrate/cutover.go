@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -18,6 +17,9 @@ func (m *migration) complete(ctx context.Context) error {
 		return errNotBegun
 	}
 	schema, err := m.checkSchema(ctx)
+	if err == nil && m.WayBack {
+		err = m.checkWayBack(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -55,7 +57,7 @@ func (m *migration) complete(ctx context.Context) error {
 	case err != nil:
 		return err
 	case after.applied != before.applied:
-		return errors.New("PostgreSQL is still being written to; stop all writers and run this command again")
+		return m.errStillWritten("")
 	case differences != nil:
 		return fmt.Errorf("do not cut over, because these tables differ:\n  %s\nThe replication continues",
 			strings.Join(differences, "\n  "))
@@ -75,7 +77,19 @@ func (m *migration) complete(ctx context.Context) error {
 	if err := m.copyMemberTables(ctx, true); err != nil {
 		return err
 	}
-	return m.warnOfOmissions(ctx)
+	if err := m.warnOfOmissions(ctx); err != nil || !m.WayBack {
+		return err
+	}
+	return m.openWayBack(ctx)
+}
+
+// errStillWritten returns the error for a source that has writers. evidence is a further clause, or empty.
+func (m *migration) errStillWritten(evidence string) error {
+	source := "PostgreSQL"
+	if m.isReversed {
+		source = "Cairn"
+	}
+	return fmt.Errorf("%s is still being written to%s; stop all writers and run this command again", source, evidence)
 }
 
 // copyIsolationLevel makes the source's default isolation level that of the target database, because the application
@@ -112,8 +126,7 @@ func (m *migration) checkNoWriters(ctx context.Context) error {
 		SELECT (SELECT count(backend_xid) FROM pg_stat_activity WHERE datname = current_database() AND usesysid > 0) +
 			(SELECT count(*) FROM pg_prepared_xacts WHERE database = current_database())`).Scan(&open)
 	if open > 0 {
-		return fmt.Errorf("PostgreSQL is still being written to, and has %d open or prepared transactions; "+
-			"stop all writers and run this command again", open)
+		return m.errStillWritten(fmt.Sprintf(", and has %d open or prepared transactions", open))
 	}
 	return err
 }
@@ -199,8 +212,10 @@ func (m *migration) refreshViews(ctx context.Context) error {
 			WHERE datname = current_database() AND setrole = 0`).Scan(&path)
 	}
 	if err == nil {
-		_, err = m.target.Exec(ctx,
-			"SELECT set_config('search_path', $1, false), set_config('postgres_version', '16', false)", path)
+		err = setPath(ctx, m.target, path)
+	}
+	if err == nil && !m.isReversed {
+		_, err = m.target.Exec(ctx, "SET postgres_version = 16")
 	}
 	if err != nil {
 		return err

@@ -76,13 +76,24 @@ func (m *migration) checkMembers(ctx context.Context) error {
 // copyMemberTables replaces the rows of the extensions' tables in one transaction. It covers either pg_cron or all
 // others, because the jobs must not run before the cut-over has succeeded.
 func (m *migration) copyMemberTables(ctx context.Context, ofCron bool) error {
-	tables, err := collect(ctx, m.source, pgx.RowToStructByPos[memberTable], `SELECT extname, `+relationName+`,
+	tables, err := m.memberTables(ctx, ofCron)
+	if err != nil {
+		return err
+	}
+	return m.copyTables(ctx, tables, ofCron)
+}
+
+func (m *migration) memberTables(ctx context.Context, ofCron bool) ([]memberTable, error) {
+	return collect(ctx, m.source, pgx.RowToStructByPos[memberTable], `SELECT extname, `+relationName+`,
 		(SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
 			WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
 		coalesce(extcondition[array_position(extconfig, c.oid)], '')`+memberRelations+`
 		AND relkind = 'r' AND relnatts > 0 AND (extname = 'pg_cron') = $1 ORDER BY c.oid`, ofCron)
-	if err != nil || len(tables) == 0 {
-		return err
+}
+
+func (m *migration) copyTables(ctx context.Context, tables []memberTable, ofCron bool) error {
+	if len(tables) == 0 {
+		return nil
 	}
 	return pgx.BeginFunc(ctx, m.target, func(tx pgx.Tx) error {
 		// Neither triggers nor foreign keys may react, as for replicated rows.

@@ -97,6 +97,9 @@ func (m *migration) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := m.undoWayBack(ctx); err != nil {
+		return err
+	}
 	if err := m.subscribe(ctx, tables); err != nil {
 		return err
 	}

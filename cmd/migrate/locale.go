@@ -12,15 +12,15 @@ import (
 )
 
 // locale is the locale of a database, as in pg_database.
-type locale struct{ Provider, Collate, CType, Name string }
+type locale struct{ Provider, Collate, CType, Name, Rules string }
 
 // localeOf works for all versions of PostgreSQL, which differ in the columns of pg_database.
 func localeOf(ctx context.Context, conn *pgx.Conn) (l locale, _ error) {
 	err := conn.QueryRow(ctx, `
 		SELECT coalesce(j->>'datlocprovider', 'c'), j->>'datcollate', j->>'datctype',
-			coalesce(j->>'datlocale', j->>'daticulocale', '')
+			coalesce(j->>'datlocale', j->>'daticulocale', ''), coalesce(j->>'daticurules', '')
 		FROM pg_database d, to_jsonb(d) j WHERE datname = current_database()`).
-		Scan(&l.Provider, &l.Collate, &l.CType, &l.Name)
+		Scan(&l.Provider, &l.Collate, &l.CType, &l.Name, &l.Rules)
 	return l, err
 }
 
@@ -28,7 +28,11 @@ func localeOf(ctx context.Context, conn *pgx.Conn) (l locale, _ error) {
 func (l locale) options() string {
 	switch l.Provider {
 	case "i":
-		return "TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE " + bind.QuoteString(l.Name)
+		options := "TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE " + bind.QuoteString(l.Name)
+		if l.Rules != "" {
+			options += " ICU_RULES " + bind.QuoteString(l.Rules)
+		}
+		return options
 	case "b":
 		return "TEMPLATE template0 LOCALE_PROVIDER builtin BUILTIN_LOCALE " + bind.QuoteString(l.Name)
 	}

@@ -1,8 +1,10 @@
 // Package migrate moves a database from PostgreSQL to Cairn while it is in use. It is an ordinary client of both, and
 // leaves the copying and the replication to a subscription.
 //
+//	Check:    the source's settings → schema and statements, on a temporary node → report
 //	Follow:   check → roles, schema, subscription → publication and slot → initial copy → catch up → constraints
 //	CutOver:  schema check → Follow → checksums → sequences, views and triggers → drop subscription and publication
+//	GoBack:   catch up → checksums → sequences and views → the same, for the other direction
 //
 // The subscription is the only record of a migration. One transaction creates it together with the schema, before
 // anything is changed on PostgreSQL, and it names the slot and the publication. Every later step can be repeated, so a
@@ -42,6 +44,8 @@ type Config struct {
 	ReplicaIdentityFull bool
 	// ChangeLocale permits a database on Cairn that has another locale than the source.
 	ChangeLocale bool
+	// WayBack makes PostgreSQL follow Cairn from the cut-over on.
+	WayBack bool
 
 	// Out receives the messages for the user.
 	Out io.Writer
@@ -49,8 +53,8 @@ type Config struct {
 	ShowProgress  func(label, amount string, fraction float64)
 	ClearProgress func()
 
-	// createsDatabase is set by Follow.
-	createsDatabase bool
+	// createsDatabase is set by Follow and Check, and readOnly by Check.
+	createsDatabase, readOnly bool
 }
 
 const (
@@ -76,6 +80,8 @@ type migration struct {
 	fingerprint        string
 	constraintsPending bool
 	stall              stall
+	// isReversed is set if source is Cairn, and target is PostgreSQL.
+	isReversed bool
 	// said holds the messages so far, so that another attempt does not repeat them.
 	said map[string]bool
 }
@@ -117,11 +123,21 @@ func CutOver(ctx context.Context, c Config) error {
 	})
 }
 
-// Abort ends the replication of a migration, and leaves the copied tables on Cairn.
+// Abort ends the replication of a migration in either direction, and leaves the tables as they are.
 func Abort(ctx context.Context, c Config) error {
 	return run(ctx, c, func(m *migration) error {
 		if m.slot == "" {
-			return errNotBegun
+			switch closed, err := m.closeWayBack(ctx); {
+			case err != nil:
+				return err
+			case !closed:
+				return errNotBegun
+			}
+			m.say("PostgreSQL no longer follows Cairn.")
+			return nil
+		}
+		if err := m.undoWayBack(ctx); err != nil {
+			return err
 		}
 		if err := m.endReplication(ctx, m.slot); err != nil {
 			return err
@@ -151,6 +167,8 @@ func run(ctx context.Context, c Config, attempt func(*migration) error) error {
 		switch {
 		case err == nil:
 			return nil
+		case c.readOnly: // A check cannot be resumed.
+			return err
 		case ctx.Err() != nil:
 			return errors.New("interrupted; a replication that has begun continues; run the command again to resume")
 		case !lost && !isTemporary(err), time.Since(reached) > reconnectTimeout, failures == maxFailures:
@@ -213,7 +231,11 @@ func open(ctx context.Context, flag, address string, more map[string]string) (*p
 // connect opens both connections, and finds the migration that is in progress.
 func (m *migration) connect(ctx context.Context) (err error) {
 	// With synchronous_commit = local, catchUp can flush the log without waiting for a standby.
-	if m.source, err = open(ctx, "--from", m.From, map[string]string{"synchronous_commit": "local"}); err != nil {
+	more := map[string]string{"synchronous_commit": "local"}
+	if m.readOnly {
+		more["default_transaction_read_only"] = "on"
+	}
+	if m.source, err = open(ctx, "--from", m.From, more); err != nil {
 		return err
 	}
 	_, err = m.source.Exec(ctx, catalog.RestrictKindsSQL)

@@ -55,8 +55,7 @@ func namesOf(tables []table, include func(table) bool) (names []string) {
 	return names
 }
 
-// checkSource returns an error if the source cannot be replicated as it is.
-func (m *migration) checkSource(ctx context.Context) error {
+func (m *migration) checkWALLevel(ctx context.Context) error {
 	var level string
 	if err := m.source.QueryRow(ctx, "SHOW wal_level").Scan(&level); err != nil {
 		return err
@@ -64,6 +63,14 @@ func (m *migration) checkSource(ctx context.Context) error {
 	if level != "logical" {
 		return fmt.Errorf("PostgreSQL has wal_level = %s; run \"ALTER SYSTEM SET wal_level = logical\" and restart it",
 			level)
+	}
+	return nil
+}
+
+// checkSource returns an error if the source cannot be replicated as it is.
+func (m *migration) checkSource(ctx context.Context) error {
+	if err := m.checkWALLevel(ctx); err != nil {
+		return err
 	}
 	tables, err := m.replicatedTables(ctx)
 	if err != nil {
