@@ -74,7 +74,7 @@ $(1): export CAIRN_ASSERTIONS := $(3)
 $(1): export CAIRN_TIER := $(4)
 endef
 COMMA := ,
-QUICK_DRILLS := $(addprefix drill.,conformance console monitoring package manifest guide arm64)
+QUICK_DRILLS := $(addprefix drill.,conformance console monitoring package image manifest guide arm64)
 $(eval $(call quick,run demo,,off,))
 $(eval $(call quick,test.quick test.race test.macos env,,on,))
 $(eval $(call quick,test.integration test.long-race test.vet lint,+integration,on,integration))

@@ -5,7 +5,7 @@ drill.damage: build ## corrupt every kind of store file, in simulation and with 
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -run Damaged ./test/cluster -all-damage
 
 # These targets build bin/cairn unless BINARY names an existing binary. FROM names an older binary to upgrade from.
-package drill.package drill.manifest drill.guide drill.rolling drill.arm64: $(if $(BINARY),,build)
+package drill.package drill.image drill.manifest drill.guide drill.rolling drill.arm64: $(if $(BINARY),,build)
 drill.manifest drill.guide: ALSO := curl
 DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
 DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
@@ -16,6 +16,18 @@ drill.package: deps package bin/_debian ## install, run and purge the package in
 
 bin/_debian: | deps
 	debootstrap --variant=minbase --include=systemd,dbus,adduser,curl $$(. /etc/os-release; echo $$VERSION_CODENAME) $@.new
+	mv $@.new $@
+
+drill.image: ALSO := debootstrap runc buildah podman /usr/lib/podman/aardvark-dns:aardvark-dns
+drill.image: deps bin/_base.tar ## build the container image, and run it alone and with the Compose file (needs root, micromamba)
+	podman image exists localhost/cairn-base || podman import bin/_base.tar localhost/cairn-base
+	$(DRILL) image
+
+# This stands in for Debian's image, so that the drill needs no registry.
+bin/_base.tar: | deps
+	mkdir -p bin/_base
+	debootstrap --variant=minbase trixie bin/_base
+	tar --create --remove-files --file=$@.new --directory=bin/_base .
 	mv $@.new $@
 
 drill.reproducible: release ## build the release again from an archive of HEAD, with an empty cache (GOARCH=..., QUICK=1)
@@ -35,7 +47,7 @@ drill.arm64: deps ## cross-compile the release, test it under emulation, and com
 	CAIRN_BINARY=$(CURDIR)/bin/cairn-emulated $(TEST) -count=1 -v ./test/release -run TestReleasedData
 	EMULATED=$(CURDIR)/bin/cairn-emulated $(DRILL) arm64
 
-drill.manifest: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
+drill.manifest: deps ## install the Helm chart with a temporary API server (needs micromamba)
 	$(DRILL) kubernetes
 
 drill.guide: deps ## run the guides to running, securing, encrypting, upgrading and recovering a cluster (FROM=...)
