@@ -59,7 +59,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 	defer cancel()
 	now := version.This
 	next := version.Binary{Own: now.Own + 1, Oldest: now.Own}
-	configs := []Config{DemoConfig(slog.New(slog.DiscardHandler)), demoConfig(slog.New(slog.DiscardHandler))}
+	configs := []Config{DemoConfig(slog.New(slog.DiscardHandler)), DemoConfig(slog.New(slog.DiscardHandler))}
 	var running []*Node
 	start := func(i int, binary version.Binary) *Node {
 		t.Helper()
