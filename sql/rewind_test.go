@@ -91,7 +91,7 @@ var nodeFields = map[string]string{
 	"is an estimate that may lag": "Server.changes",
 	"is invisible to a session, or the same on all nodes": `Server.config Server.memory Server.cacheMemory Server.parsed
 		Server.defaults Server.statements Server.cluster Server.notifying Server.notifiers Server.exchange Server.links
-		Server.peers Server.starting Server.mu Server.lastPID Server.closed
+		Server.peers Server.conflicts Server.starting Server.mu Server.lastPID Server.closed
 		Cluster.DB Cluster.Logger Cluster.Manager Cluster.Peers Cluster.Topology Cluster.floors
 		Manager.changeSerial Manager.config Manager.process Manager.ctx Manager.cancel Manager.done Manager.expiration
 		Manager.term Manager.rejoinedIn Manager.wasExcluded Manager.leased Manager.settled Manager.used

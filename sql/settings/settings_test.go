@@ -13,7 +13,7 @@ import (
 var readWhenUsed = []string{
 	AllowPrepare, AllowRanges, "check_function_bodies", "default_statistics_target", "default_text_search_config",
 	"createrole_self_grant", "escape_string_warning", "event_triggers", "pg_trgm.*",
-	"hnsw.ef_search", "ivfflat.probes", "isn.weak",
+	"hnsw.ef_search", "ivfflat.probes", "isn.weak", "transform_null_equals",
 	"plpgsql.*", "role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
 }
 
