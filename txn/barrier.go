@@ -258,10 +258,13 @@ type certainSpans struct {
 // Its other reads may keep their uncertainty interval. It sends no request, and returns false unless this node holds
 // the leases of the spans and nothing depends on the snapshot yet. The caller must not modify the spans afterwards.
 func (t *Txn) RemoveUncertaintyIn(ctx context.Context, spans []kvpb.Span) bool {
+	if t.HasNoUncertainty() { // This includes a historical transaction, which has one snapshot at any level.
+		return true
+	}
 	if invariants.Enabled && t.options.Isolation != kvpb.ReadCommitted {
 		invariants.Violated("later statements could read the snapshot outside of its certain spans")
 	}
-	if t.HasNoUncertainty() || t.RemoveUncertaintyIfAlone() {
+	if t.RemoveUncertaintyIfAlone() {
 		return true
 	}
 	if len(spans) == 0 || !t.CanTakeSnapshot() {

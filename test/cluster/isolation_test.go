@@ -46,5 +46,9 @@ func TestConflictNamesTheDefaultLevel(t *testing.T) {
 	}
 	statement, _, _ := strings.Cut(advice, ". ")
 	sqltest.Rows(t, other, statement)
-	sqltest.Script(t, n.Connect(t), "SHOW transaction_isolation -> (read committed)")
+	sqltest.Script(t, n.Connect(t), `SHOW transaction_isolation -> (read committed)
+		SELECT count(*) FROM t AS OF SYSTEM TIME '-1ms' -> (1)
+		BEGIN AS OF SYSTEM TIME '-1ms' -> BEGIN
+		SELECT count(*) FROM t WHERE n = 99 -> (0)
+		SELECT FROM t WHERE n = 99 -> SELECT 0`)
 }

@@ -149,6 +149,8 @@ var commandProbes = map[string][]string{
 	"setting": nil, "sim": nil, "start": nil, "start-single-node": nil, "upgrade": nil, "version": nil,
 	// These are applications with tables of their own. test/cluster/subscription runs the first.
 	"migrate": nil, "workload": nil,
+	// This one runs SQL only in a new cluster, in which no other role has defined anything.
+	"container": nil,
 }
 
 // TestRights plants a reporting function in every place that can hold an expression or a routine, and hostile objects
